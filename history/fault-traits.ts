@@ -61,6 +61,9 @@ export function traitsOfFault(name: string): FaultTraits {
   return Object.hasOwn(FAULT_TRAITS, name) ? FAULT_TRAITS[name as FaultName] : FOREIGN_TRAITS;
 }
 
+/** Returns the name of a type of fault for people. `do` is only a word of plans. */
+export const shownNameOfFault = (name: string): string => (name === 'do' ? 'action' : name);
+
 export function faultsWith(isWanted: (traits: FaultTraits) => boolean): readonly FaultName[] {
   return (Object.keys(FAULT_TRAITS) as FaultName[]).filter((name) => isWanted(FAULT_TRAITS[name]));
 }

@@ -7,6 +7,7 @@ const HEAD_BYTES = 64 * 1024;
 const BEGINNINGS = {
   'JUnit report': /^<\?xml[^>]*>\s*<testsuites name="faultline" /,
   'HTML report': /^<!doctype html>[^]*? · Faultline<\/title>/,
+  'Markdown report': /^<!-- Written by Faultline\b/,
   'list of witnesses': /^\{"history":"(?!.*"verdict":"invalid")/,
   'list of counterexamples': /^\{"history":"(?!.*"verdict":"valid")/,
 } as const;
@@ -15,6 +16,9 @@ export type OutputKind = keyof typeof BEGINNINGS;
 
 /** Returns a message if `file` has contents that Faultline has not written as such an output. */
 export function whyNotReplaceable(file: string, kind: OutputKind): string | undefined {
+  if (statSync(file, { throwIfNoEntry: false })?.isDirectory() === true)
+    return `${file} is a folder; name a file for the ${kind}`;
+
   const head = headOf(file);
   return head === '' || BEGINNINGS[kind].test(head)
     ? undefined

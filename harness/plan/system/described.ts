@@ -17,7 +17,7 @@ export const NODE_COUNT_LIMITS = { default: 3, min: 1, max: 250 };
 /** Matches shells, whose versions are not worth recording. */
 const SHELL_NAME = /^(env|(ba|da|z)?sh)$/;
 /** Interpreters, which run the user's code but are not part of a release of that code. */
-const INTERPRETER_NAME = /^(python[\d.]*|node|deno|bun|java|ruby|perl|php|dotnet|erl|elixir)$/;
+export const INTERPRETER_NAME = /^(python[\d.]*|node|deno|bun|java|ruby|perl|php|dotnet|erl|elixir)$/;
 
 export interface ProgramSpec extends PlanProgramFields {
   readonly name: string;

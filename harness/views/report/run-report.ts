@@ -41,6 +41,7 @@ import type { ClusterData } from '../page/cluster/data.ts';
 import { readPlanToShow } from '../../secrets/plan-text.ts';
 import { FinalWait } from '../../diagnose/trace/final-wait.ts';
 import { experimentOfChecks } from '../../plan/experiment-kind.ts';
+import { checksWithTotals } from '../counts.ts';
 import { listParts } from './list-parts.ts';
 
 /** The number of message diagrams for a violation without a counterexample. Each one reads the whole message log. */
@@ -114,7 +115,7 @@ export async function stageRunReport(
     logs: selectLogs(folder.nodes, logEpochOf(folder.path, verdict) ?? 0, timesOfInterest(run)),
     logLinks: Object.fromEntries(logLinks),
     files: filesSection(folder.path, links),
-    planText: readPlanToShow(folder.plan),
+    planText: existsSync(folder.plan) ? readPlanToShow(folder.plan) : '# The file plan.yaml is missing.',
     environment: verdict.environment,
   };
   if (experiment.name === 'list') {
@@ -197,14 +198,14 @@ function checksForRunPage(verdict: RunVerdict, invoked: number): RunPage['checks
   // A node that exited, for example with a panic, usually explains the other results.
   const rank = (check: RunVerdict['checks'][number]): number =>
     Number(check.checker === 'nodes' && check.verdict !== 'valid');
-  const checks = verdict.checks
+  const checks = checksWithTotals(verdict)
     .toSorted((a, b) => rank(b) - rank(a))
     .map((check) => ({ ...check, summary: truncateText(check.summary) }));
   const summary = truncatedHistoryWarning(verdict, invoked);
   return summary === undefined ? checks : [...checks, { checker: 'history', verdict: 'unknown', summary }];
 }
 
-function verdictOf({ verdict, path }: RunFolder): RunVerdict {
+export function verdictOf({ verdict, path }: RunFolder): RunVerdict {
   const read = readVerdict(verdict);
   if ('verdict' in read) return read.verdict;
   throw new NoRunError(read.isMissing ? `${path} ${read.problem}` : read.problem);

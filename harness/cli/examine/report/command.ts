@@ -1,4 +1,4 @@
-/** `faultline report [RUN|CAMPAIGN|HISTORY]`: writes an HTML report. */
+/** `faultline report [RUN|CAMPAIGN|HISTORY]`: writes a report in HTML or Markdown. */
 import { Command } from 'commander';
 import { addInterpretationOptions, type InterpretationNames } from '../../options/interpretation-options.ts';
 import type { ReportCliOptions } from './report.ts';
@@ -11,7 +11,10 @@ export function reportCommand(names: InterpretationNames): Command {
       'folder of a run, failing seed or campaign, or a history file to check first',
       'results/latest',
     )
-    .option('--out <file>', 'output file; defaults to report.html in the folder or next to the history');
+    .option(
+      '--out <file>',
+      'output file; with the ending .md, a bug report that needs no Faultline; defaults to report.html in the folder or next to the history',
+    );
   command.option('--open', 'open the report in a browser');
   return addInterpretationOptions(command, names)
     .option('--replay', "replay the run for its cluster view, which executes the run's programs or modules")
@@ -20,6 +23,7 @@ export function reportCommand(names: InterpretationNames): Command {
       `
 Examples:
   faultline report --open
+  faultline report --out issue.md
   faultline report results/raft-kv/2026-11-25T234426Z-1 --out report.html
   faultline report results/etcd/explored-2026-11-25T234426Z-1 --open
   faultline report locks.edn --model mutex`,

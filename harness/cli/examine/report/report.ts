@@ -1,11 +1,12 @@
-/** Implements `faultline report`: writes a run, a campaign, or a history after checking it, as one HTML file. */
-import { existsSync, realpathSync, statSync } from 'node:fs';
+/** Implements `faultline report`: writes a run, a campaign, or a history after checking it, as one HTML file, or a finding as Markdown. */
+import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { formatPath } from '../../../../platform/text/paths.ts';
 import { isStream } from '../../../../history/read-once.ts';
 import { HistoryFormatError } from '../../../../history/reader.ts';
 import { campaignFolderAt } from '../../../campaign/folder/find-campaigns.ts';
 import { campaignPageHtml, listLinkedRunFolders } from '../../../views/html/campaign/campaign-page.ts';
+import { listCampaignFindings } from '../../../views/html/campaign/findings.ts';
 import { readCampaign } from '../../../views/html/campaign/stored-campaign.ts';
 import { createProgress } from '../../../judge/check-progress.ts';
 import type { UserOptions } from '../../../judge/interpret/interpretation.ts';
@@ -14,7 +15,7 @@ import { AmbiguousHistoryError } from '../../../judge/interpret/operations/ambig
 import { reportOfHistory } from '../../../views/report/history-report.ts';
 import { REPORT_FILE, linksForSavedPage } from '../../../views/html/links.ts';
 import { NoRunError, type ReplayPermission } from '../../../views/report/run-report.ts';
-import { replaceFileAtomically } from '../../../store/run-files.ts';
+import { isSafeFile, replaceFileAtomically } from '../../../store/run-files.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { formatCheckArguments } from '../../options/interpretation-options.ts';
 import { openInBrowser } from './open-in-browser.ts';
@@ -22,7 +23,7 @@ import { printError, stderr, stdout } from '../../output.ts';
 import { findRecording, locateRecording, type StoredRecording } from '../../../diagnose/recording/locate.ts';
 import { stageRecording } from '../../../views/report/recording-report.ts';
 import { interruptibly } from '../../interruption.ts';
-import { whyNotReplaceable } from '../../../store/output-files.ts';
+import { whyNotReplaceable, type OutputKind } from '../../../store/output-files.ts';
 import { SetupError } from '../../../../platform/node/setup-error.ts';
 
 export interface ReportCliOptions extends UserOptions {
@@ -58,11 +59,16 @@ export async function report(
   }
   const write = async (permission?: ReplayPermission): Promise<typeof EXIT.met> => {
     const file =
-      campaign !== undefined
-        ? await writeCampaignReport(campaign, out)
-        : stored !== undefined && typed.length === 0
-          ? await writeRunReport(stored, out ?? join(shownFolderOf(stored, run), REPORT_FILE), permission)
-          : await writeHistoryReport(run, out, userOptions, typed);
+      out !== undefined && /\.(md|markdown)$/i.test(out)
+        ? await writeIssue(
+            campaign === undefined ? (typed.length === 0 ? stored : undefined) : firstFailureOf(campaign),
+            out,
+          )
+        : campaign !== undefined
+          ? await writeCampaignReport(campaign, out)
+          : stored !== undefined && typed.length === 0
+            ? await writeRunReport(stored, out ?? join(shownFolderOf(stored, run), REPORT_FILE), permission)
+            : await writeHistoryReport(run, out, userOptions, typed);
     stdout.line(formatPath(file));
     if (open) await openInBrowser(file);
     return EXIT.met;
@@ -91,10 +97,26 @@ function finishedRecordingAt(path: string): StoredRecording | undefined {
   return isNamed && existsSync(verdict) && existsSync(plan) ? stored : undefined;
 }
 
-function savePage(file: string, html: string): void {
-  const problem = whyNotReplaceable(file, 'HTML report');
+function savePage(file: string, text: string, kind: OutputKind = 'HTML report'): void {
+  const problem = whyNotReplaceable(file, kind);
   if (problem !== undefined) throw new SetupError(problem);
-  replaceFileAtomically(file, html);
+  replaceFileAtomically(file, text);
+}
+
+function firstFailureOf(campaign: string): StoredRecording {
+  const [finding] = listCampaignFindings(readCampaign(campaign));
+  const run = finding?.shrunkCase?.run ?? finding?.example;
+  if (run === undefined)
+    throw new SetupError(`${formatPath(campaign)} has no stored run of a plan that failed`);
+  return locateRecording(run.folder.path);
+}
+
+async function writeIssue(stored: StoredRecording | undefined, file: string): Promise<string> {
+  if (stored?.kind !== 'plan')
+    throw new SetupError("a Markdown report needs the folder of a plan's run, without options of a check");
+  const { issueText } = await import('../../../views/issue/issue.ts');
+  savePage(file, await issueText(stored.run), 'Markdown report');
+  return file;
 }
 
 /** Keeps a link such as `results/latest` in the path, as the user named it. */
@@ -128,6 +150,15 @@ async function writeCampaignReport(path: string, outputFile: string | undefined)
   return file;
 }
 
+/** A folder may hold several histories, and the page of one does not replace that of another. */
+function pageFileOf(history: string, html: string): string {
+  const folder = isStream(history) ? '.' : dirname(history);
+  const usual = join(folder, REPORT_FILE);
+  const titleOf = (page: string): string | undefined => /<title>(.*) · Faultline<\/title>/.exec(page)?.[1];
+  const earlier = isSafeFile(folder, usual) ? titleOf(readFileSync(usual, 'utf8')) : undefined;
+  return earlier === undefined || earlier === titleOf(html) || isStream(history) ? usual : `${history}.html`;
+}
+
 async function writeHistoryReport(
   path: string,
   outputFile: string | undefined,
@@ -145,7 +176,7 @@ async function writeHistoryReport(
   };
   try {
     const { history, html } = await reportOfHistory(path, checkRequest, typed, progress);
-    const file = outputFile ?? join(isStream(history) ? '.' : dirname(history), REPORT_FILE);
+    const file = outputFile ?? pageFileOf(history, html);
     savePage(file, html);
     return file;
   } finally {

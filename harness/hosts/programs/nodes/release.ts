@@ -171,10 +171,11 @@ async function reportedVersion(path: string, args: readonly string[]): Promise<s
   return failed ? undefined : parseVersion(`${stdout}\n${stderr}`.replaceAll(path, ''));
 }
 
-/** Returns the first version number in the output of a version command. */
+/** Returns the first version number in the output of a version command, or else the name of a release, such as a date. */
 export function parseVersion(output: string): string | undefined {
   // A license has a version too, also in its address.
-  return VERSION_PATTERN.exec(output.replaceAll(/\w+:\/\/\S+|\blicen[cs]e\b.*/gi, ''))?.[1];
+  const text = output.replaceAll(/\w+:\/\/\S+|\blicen[cs]e\b.*/gi, '');
+  return (VERSION_PATTERN.exec(text) ?? /\bversion:? +([\w.-]*\d[\w.-]*)/i.exec(text))?.[1];
 }
 
 async function digestOf(path: string): Promise<string> {

@@ -204,7 +204,7 @@ function findMismatch(
 }
 
 /** `ack` and `nack` get the result of `receive`, whose receipt has the values that its steps took. */
-function placeholdersOf({ f, key = '', value = null }: Invocation): TemplateVars {
+export function placeholdersOf({ f, key = '', value = null }: Invocation): TemplateVars {
   const part = (name: string): Json => memberAt(value, [name]) ?? null;
   const receipt = part('receipt');
   if ((f === 'ack' || f === 'nack') && isObject(receipt)) return { ...receipt, key, value: part('value') };

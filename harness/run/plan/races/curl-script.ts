@@ -2,14 +2,13 @@
 import type { Difference } from '../../../../checkers/races/differences.ts';
 import type { ProofRow, RaceProof } from '../../../../checkers/races/proof.ts';
 import { TAKEN } from '../../../../checkers/races/user-passes.ts';
-import type { Json } from '../../../../history/op.ts';
 import type { Plan } from '../../../plan/plan.ts';
 import { isReadRequest, type ListedRequest } from '../../../plan/requests/fields.ts';
 import { RequestList } from '../../../plan/requests/scenarios.ts';
-import { isMultipart } from '../../../plan/system/steps/multipart.ts';
 import { findPlaceholders } from '../../../plan/system/template-vars.ts';
 import type { Secrets } from '../../../secrets/secrets.ts';
 import { isStatusMapping } from '../../../plan/system/clients/http-response.ts';
+import { curlArguments } from './curl-arguments.ts';
 import { ShellDifferences } from './shell-differences.ts';
 import { isLocation, takeCommand } from './shell-selectors.ts';
 import { quote, ShellTemplates, UnsupportedInScript } from './shell-templates.ts';
@@ -21,7 +20,7 @@ const MAX_ATTEMPTS = 200;
 /** Starting a process takes about this many ms, so one curl sends both racers unless they are further apart. */
 const MIN_OFFSET_MS = 5;
 const MIN_PAUSE_MS = 100;
-const FRESH_NAME =
+export const FRESH_NAME =
   "zq$(od -An -N8 -tx1 /dev/urandom | tr -d ' \\n' | cut -c1-8 | tr 0-9a-f bcdfghjklmnpqrst)";
 
 /** Prints the last status in the headers of the reply `$1`. */
@@ -197,53 +196,19 @@ class CurlScript {
     const url = label === 'B' ? '$url2' : '$url';
     this.#templates.prefix = prefix;
 
-    const { do: line, to, body, json, form, headers } = this.#requests[step]!;
-    const [, method = '', port, target = ''] = /^(\S+) (:\d+)?(.*)$/.exec(line)!;
-    if ((port ?? to) !== undefined) throw new UnsupportedInScript();
+    const request = this.#requests[step]!;
+    const [, method = '', port, target = ''] = /^(\S+) (:\d+)?(.*)$/.exec(request.do)!;
+    if ((port ?? request.to) !== undefined) throw new UnsupportedInScript();
 
-    const templates = this.#templates;
-    const all = Object.entries({ ...this.#system.client?.headers, ...headers });
-    const isType = ([name]: readonly string[]): boolean => name!.toLowerCase() === 'content-type';
-    const hasType = all.some(isType);
-    // curl writes the type of a multipart form itself, with its boundary.
-    const hasParts = form !== undefined && isMultipart(all.findLast(isType)?.[1]);
-    const given = hasParts ? all.filter((header) => !isType(header)) : all;
+    const { client, login } = this.#system;
+    const content = { ...request, headers: { ...client?.headers, ...request.headers } };
     return [
-      `-sg${given.some(([name]) => /^accept-encoding$/i.test(name)) ? ' --compressed' : ''} -o "${fileOf(call)}"`,
-      `-D "${fileOf(call)}.headers"`,
-      ...(method === 'GET' && (body ?? json ?? form) === undefined
-        ? []
-        : [method === 'HEAD' ? '-I' : `-X ${method}`]),
-      `"${url}"${templates.target(target)}`,
-      ...this.#loginArguments(),
-      ...given.map(([name, value]) => `-H ${templates.field(name, value, `${name}: `)}`),
-      ...(hasType || (json ?? body) === undefined
-        ? []
-        : [`-H ${quote(`content-type:${json === undefined ? '' : ' application/json'}`)}`]),
-      ...(json === undefined ? [] : [`--data-raw ${templates.json(json as Json)}`]),
-      ...(body === undefined ? [] : [`--data-raw ${templates.text(body)}`]),
-      ...Object.entries(form ?? {}).flatMap(([name, values]) =>
-        [values].flat().map((value) => this.#formArgument(name, String(value), hasParts)),
+      `-sg -o "${fileOf(call)}" -D "${fileOf(call)}.headers"`,
+      ...curlArguments(
+        { ...content, method, url: `"${url}"${this.#templates.target(target)}`, login },
+        this.#templates,
       ),
     ].join(' ');
-  }
-
-  #formArgument(name: string, value: string, isPart: boolean): string {
-    if (findPlaceholders(name).length > 0 || (isPart && name.includes('='))) throw new UnsupportedInScript();
-    return isPart
-      ? `--form-string ${this.#templates.field(name, value, `${name}=`)}`
-      : `--data-urlencode ${this.#templates.field(name, value, `${encodeURIComponent(name)}=`)}`;
-  }
-
-  #loginArguments(): readonly string[] {
-    const { login } = this.#system;
-    const variable = (name: string): string =>
-      this.#templates.require(`login_${name}`, `the ${name} of the login`);
-    if (login === undefined) return [];
-    if (login.token === undefined) return [`-u ${variable('user')}:${variable('password')}`];
-    return [
-      `-H ${quote(login.header === undefined ? 'authorization: Bearer ' : `${login.header}: `)}${variable('token')}`,
-    ];
   }
 
   /** A variable holds the value as JSON. */

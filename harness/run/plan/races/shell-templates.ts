@@ -3,7 +3,12 @@ import { isList, isObject } from '../../../../history/json.ts';
 import { jsonText } from '../../../../history/numbers.ts';
 import type { Json } from '../../../../history/op.ts';
 import { escapeTarget } from '../../../plan/system/steps/request.ts';
-import { findPlaceholders } from '../../../plan/system/template-vars.ts';
+import {
+  expandJson,
+  expandTemplate,
+  findPlaceholders,
+  type TemplateVars,
+} from '../../../plan/system/template-vars.ts';
 import { isSecretField, namesOfMember, scalarTextOf } from '../../../secrets/names.ts';
 import { findSecretsByPosition } from '../../../secrets/positions.ts';
 import type { Secrets } from '../../../secrets/secrets.ts';
@@ -18,6 +23,9 @@ type Piece = string | { readonly shell: string };
 /** Where a value goes: into plain text, a JSON string or a path. */
 type Place = 'text' | 'string' | 'path';
 
+/** Starts the names of the variables that the caller sets. With `SECRET`, a credential has one variable wherever it occurs. */
+type VariableKind = 'RACE' | 'SECRET';
+
 /** The jq filters that turn a taken value into a piece of a request. */
 const FORMATS = { text: 'tostring', string: 'tostring | tojson | .[1:-1]', path: '@uri', base64: '@base64' };
 
@@ -31,6 +39,8 @@ const TARGET_OF = `target_of() {
     *) printf %s "\${2%/*}/$1" ;;
   esac
 }`;
+
+const HIDDEN_PART = /(\*\*\*\[[\w.:-]+\])/;
 
 export const quote = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;
 
@@ -52,13 +62,22 @@ export class ShellTemplates {
   readonly functions = new Set<string>();
   /** Starts the names of the variables of a trial. Each of two users has their own. */
   prefix = '';
+  /** The placeholders whose values are written into the words. */
+  known: TemplateVars = {};
+  readonly #kind: VariableKind;
   readonly #takenNames: readonly string[];
   readonly #locationNames: readonly string[];
   readonly #secrets: Secrets;
   readonly #variableByLiteral = new Map<string, string>();
 
   /** The script keeps each of `takenNames` as JSON in a variable `v_NAME`. For `locationNames`, `base_NAME` has the target that was asked. */
-  constructor(takenNames: readonly string[], locationNames: readonly string[], secrets: Secrets) {
+  constructor(
+    takenNames: readonly string[],
+    locationNames: readonly string[],
+    secrets: Secrets,
+    kind: VariableKind = 'RACE',
+  ) {
+    this.#kind = kind;
     this.#locationNames = locationNames;
     this.#takenNames = takenNames;
     this.#secrets = secrets;
@@ -66,6 +85,18 @@ export class ShellTemplates {
 
   text(template: string): string {
     return wordOf(this.#pieces(template, 'text'));
+  }
+
+  /** For text without placeholders. It is quoted only where that is needed. */
+  literal(text: string): string {
+    const parts = this.#secrets.hide(text, { hasLabels: true }).split(HIDDEN_PART);
+    if (parts.length === 1 && /^[\w./:=@%+,-]+$/.test(text)) return text;
+    return wordOf(parts.map((part, at) => (at % 2 === 0 ? part : this.#hiddenVariable(part))));
+  }
+
+  /** For a text that is a credential, whatever it looks like. */
+  credential(name: string, text: string): string {
+    return this.#isFiltered(text) ? this.literal(text) : wordOf([this.#literalVariable([name], text)]);
   }
 
   /** The value of a header or a form, after a literal `prefix`. */
@@ -92,9 +123,17 @@ export class ShellTemplates {
     return wordOf([this.#variable(name, about)]);
   }
 
+  #hiddenVariable(mark: string): Piece {
+    return this.#variable(mark.slice(4, -1), 'the secret in the plan');
+  }
+
+  #isFiltered(text: string): boolean {
+    return this.#kind === 'SECRET' && this.#secrets.hide(text) !== text;
+  }
+
   #variable(name: string, about: string): { readonly shell: string } {
     // The prefix keeps a name such as `path` or `user` from meeting a variable of the shell.
-    const variable = `RACE_${name.replaceAll(/\W/g, '_').toUpperCase()}`;
+    const variable = `${this.#kind}_${name.replaceAll(/\W/g, '_').toUpperCase()}`;
     this.required.set(variable, about.replaceAll(/[^\w -]/g, '_'));
     return { shell: `\${${variable}}` };
   }
@@ -130,12 +169,15 @@ export class ShellTemplates {
 
     // A string that is only a placeholder becomes the value, with its type.
     const [, word = '', filters] = PLACEHOLDER.exec(value) ?? [];
+    if (Object.hasOwn(this.known, word)) return [jsonText(expandJson(value, this.known))];
     if (filters === '' && this.#takenNames.includes(word)) return [{ shell: `$${this.prefix}v_${word}` }];
     return ['"', ...this.#fieldPieces(names, value, 'string'), '"'];
   }
 
   #fieldPieces(names: readonly string[], template: string, place: Place): readonly Piece[] {
-    return isSecretField(names, template) && findPlaceholders(template).length === 0
+    return isSecretField(names, template) &&
+      findPlaceholders(template).length === 0 &&
+      !this.#isFiltered(template)
       ? [this.#literalVariable(names, template)]
       : this.#pieces(template, place);
   }
@@ -166,8 +208,7 @@ export class ShellTemplates {
       .hide(template, { hasLabels: true })
       .split(PART)
       .map((part, at): Piece => {
-        if (at % 2 === 1 && part.startsWith('*'))
-          return this.#variable(part.slice(4, -1), 'the secret in the plan');
+        if (at % 2 === 1 && part.startsWith('*')) return this.#hiddenVariable(part);
         if (at % 2 === 1 && findPlaceholders(part).length > 0) return this.#placeholder(part, place);
 
         const literal = at % 2 === 1 && part.startsWith('{{') ? part.slice(1, -1) : part;
@@ -178,6 +219,12 @@ export class ShellTemplates {
 
   #placeholder(text: string, place: Place): Piece {
     const [, word = '', chain = ''] = PLACEHOLDER.exec(text)!;
+    if (Object.hasOwn(this.known, word)) {
+      const value = expandTemplate(text, this.known);
+      if (place === 'path') return encodeURIComponent(value);
+      return place === 'string' ? JSON.stringify(value).slice(1, -1) : value;
+    }
+
     const filter = chain.replaceAll(' ', '');
     if (!['', '|base64'].includes(filter)) throw new UnsupportedInScript();
 
