@@ -306,6 +306,8 @@ export interface Program extends NodeProgram {
    * `at` and `addressOf`. It can then run behind proxies on machines that do not allow a separate network.
    */
   readonly ports?: readonly number[];
+  /** Returns the variables that point the program's own tools to `nodes`, for a command line that the user has typed. */
+  toolVariables?(nodes: readonly ProgramNode[], commandLine: string): { readonly [name: string]: string };
   readonly actions?: { readonly [name: string]: Action };
   /** Resolves with the rows that break a rule on the settled state. Rejects if the rule cannot be evaluated. */
   offendingRows?(rule: string, env: ProgramEnv, runOn: RunOn): Promise<readonly string[]>;

@@ -2,6 +2,7 @@
  * A host runs a system's nodes and carries the messages of nodes and clients. The runner uses hosts only through this
  * interface.
  */
+import type { Command } from '../../systems/program.ts';
 import type { Caveat } from '../../checkers/caveats.ts';
 import type { Ending } from '../../checkers/run/crashes/ending.ts';
 import type { ProcessEnd } from './process-end.ts';
@@ -162,6 +163,8 @@ export interface Host extends NemesisHost {
   logRequests?(): RequestLogContents | undefined;
   /** Call at the end of a run. Resolves with a node whose clients have reached a server that ran on localhost only for its setup. */
   findMovedServer?(): Promise<NodeId | undefined>;
+  /** Returns how to run a line of the shell on a node of a program, or else beside the clients. */
+  shellCommand?(line: string, node: NodeId | undefined): Command;
   /** Ends every node and everything else the host started; resolves when all of it is gone. Never rejects. */
   stop(): Promise<void>;
 }

@@ -79,13 +79,28 @@ export function resolveStopPoint(recording: AnyRecording, options: StopPointOpti
     knownNode(place.node) ??
     (nodes.length === 1 ? nodes[0] : knownNode(options.op === undefined ? failure()?.node : undefined));
   if (node === undefined) throw new SetupError(`choose a node with --node: ${nodes.join(', ')}`);
-  if (!nodes.includes(node))
-    throw new SetupError(`the run has no node ${node}; its nodes are ${nodes.join(', ')}`);
+  checkNode(node, nodes);
   return {
     ...place,
     ...(typeof options.at === 'number' && invariant?.node === node && { hints: invariant.hints }),
     target: { node, program: options.program ?? (dump?.node === node ? dump.executable : undefined) },
   };
+}
+
+/** Returns the time at which `--run` runs its command, in ms. Throws `SetupError` like `resolveStopPoint`. */
+export function resolveTime(recording: PlanRecording, options: StopPointOptions): number {
+  if (options.node !== undefined) checkNode(options.node, nodeNames(recording.plan));
+  const { moment = END_MOMENT } =
+    requestedLocation(recording, options) ??
+    brokenInvariant(recording, {}) ??
+    failingOperation(recording.folder) ??
+    {};
+  return 'time' in moment ? moment.time : moment === START_MOMENT ? 0 : Infinity;
+}
+
+function checkNode(node: string, nodes: readonly string[]): void {
+  if (!nodes.includes(node))
+    throw new SetupError(`the run has no node ${node}; its nodes are ${nodes.join(', ')}`);
 }
 
 function requestedLocation(

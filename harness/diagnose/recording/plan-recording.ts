@@ -8,6 +8,7 @@ import { STEPS_FILE, checksumUntil, compareRuns, readHolds, readSummary } from '
 import { findingsOf } from '../../judge/findings.ts';
 import type { Catalogue, Plan } from '../../plan/index.ts';
 import { firstDivergence } from '../../run/plan/divergence.ts';
+import type { Answer, Question } from '../../run/plan/question.ts';
 import { runPlan, runPlanWithoutChecking } from '../../run/plan/run.ts';
 import { selectTrialRunner, type TrialRun } from '../../run/plan/trial/index.ts';
 import { recordedBuildOf } from '../../store/about-run.ts';
@@ -33,7 +34,7 @@ import { failureTimeOf } from './proof.ts';
 import { rareCodeOf } from './rare-code.ts';
 import { RerunContext } from './rerun-context.ts';
 import { matchingFinding, planOutcome, missedFaultsOf } from './same-failure.ts';
-import type { RunOptions } from '../../run/plan/executor.ts';
+import type { RecordedRun, RunOptions } from '../../run/plan/executor.ts';
 
 export interface StoredPlanRun {
   readonly run: RunFolder;
@@ -56,6 +57,11 @@ interface PlanRecordRequest extends RecordRequest, Pick<RunOptions, 'avoidsTrace
 export interface PlanRecording extends Recording<Plan>, StoredPlanRun {
   readonly kind: 'plan';
   history(): readonly Op[];
+  /** Replays under the tracer until the question's time. `isExact` says whether that part was the recorded one. */
+  ask(
+    question: Question,
+    signal: AbortSignal,
+  ): Promise<{ readonly answer: Answer | undefined; readonly isExact: boolean }>;
   record(
     candidate: Plan,
     request: PlanRecordRequest,
@@ -93,6 +99,25 @@ export function planRecording(stored: StoredPlanRun): PlanRecording {
       held: result.held ?? [],
       functions: enteredFunctions(result.code),
     };
+  }
+
+  async function replayUnchecked<Result>(
+    options: Pick<RunOptions, 'signal' | 'tools' | 'cutOff' | 'question'>,
+    use: (replay: RecordedRun) => Result | Promise<Result>,
+  ): Promise<Result> {
+    context.keepTracers();
+    const quiet = { isLatest: false, onEvent: () => undefined, reproduce: () => [] };
+    const replay = await runPlanWithoutChecking(plan, {
+      ...quiet,
+      ...context.replaySettings,
+      resultsFolder: context.scratchFolder,
+      ...options,
+    });
+    try {
+      return await use(replay);
+    } finally {
+      removeFolder(replay.folder.path);
+    }
   }
 
   return {
@@ -174,24 +199,16 @@ export function planRecording(stored: StoredPlanRun): PlanRecording {
         discard: () => removeFolder(folder),
       };
     },
-    async examine(tools, signal, use) {
-      context.keepTracers();
-      const quiet = { isLatest: false, onEvent: () => undefined, reproduce: () => [] };
-      const options = {
-        ...quiet,
-        ...context.replaySettings,
-        resultsFolder: context.scratchFolder,
-        signal,
-        tools,
-        cutOff: { at: endOfTimeline(tools) },
-      };
-      const { path } = (await runPlanWithoutChecking(plan, options)).folder;
-      try {
-        return await use(path);
-      } finally {
-        removeFolder(path);
-      }
-    },
+    examine: (tools, signal, use) =>
+      replayUnchecked({ signal, tools, cutOff: { at: endOfTimeline(tools) } }, ({ folder }) =>
+        use(folder.path),
+      ),
+    ask: (question, signal) =>
+      replayUnchecked({ signal, question }, ({ folder, result: { answer } }) => {
+        const at = Math.min(question.at, answer?.at ?? Infinity);
+        const prefix = prefixFingerprint([...readHistory(folder.history)], readStepLog(folder.path), at);
+        return { answer, isExact: prefix === prefixFingerprint(history(), readStepLog(run.path), at) };
+      }),
     async events(start, to) {
       const from = start - LOOK_BACK_MS;
       const logs = Object.entries(

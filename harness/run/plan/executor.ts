@@ -9,6 +9,7 @@ import type { Plan } from '../../plan/index.ts';
 import type { RunFolder } from '../../store/run-folder.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import type { LogSource, RunEvent } from './events.ts';
+import type { Answer, Question } from './question.ts';
 import type { LiveControl } from './live.ts';
 import type { Kill } from '../../judge/story/facts.ts';
 import type { SeenViolation } from '../../judge/online/online-protocol.ts';
@@ -52,6 +53,8 @@ export interface RunOptions extends ReplaySettings {
   /** Records the code that programs execute, on host `lockstep`. The run stays the same; `readCoverage` has the result. */
   readonly coverage?: CoverageOptions | undefined;
   readonly cutOff?: CutOff | undefined;
+  /** A command to run at a moment of a run of programs, which then ends. */
+  readonly question?: Question | undefined;
   /** Also writes every event and random value of a simulation to the run folder. */
   readonly trace?: boolean;
   /**
@@ -95,6 +98,8 @@ export interface ExecutionResult {
   readonly abandoned?: string;
   /** A node whose server moved from localhost to its own address during the run. The clients tested the wrong server, so the run is void. */
   readonly movedServer?: string;
+  /** The result of `RunOptions.question`. */
+  readonly answer?: Answer | undefined;
   /** The result of `RunOptions.task`. */
   readonly result?: unknown;
 }

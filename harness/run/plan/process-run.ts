@@ -29,6 +29,7 @@ import { LineFile } from './recorders/line-file.ts';
 import { measureMachineLoad } from './recorders/machine-load.ts';
 import { messageLine } from './recorders/message-line.ts';
 import { OnlineRecorder } from './recorders/online-recorder.ts';
+import { Inquiry } from './question.ts';
 import { RealTime } from './real-time.ts';
 import { recordMark } from './recorders/reached.ts';
 import type { ExecutionResult, RunOptions } from './executor.ts';
@@ -108,10 +109,12 @@ export async function runInRealTime(
   let strangers = 0;
   let result: unknown;
   let movedServer: string | undefined;
+  let inquiry: Inquiry | undefined;
   try {
     const hostOptions = hostOptionsOf(run, history, () => strangers++);
     host = await startHost(system, hostOptions, plan);
     onEvent({ kind: 'up', ms: timeline.now() });
+    inquiry = options.question && new Inquiry(options.question, host, timeline, stop, options.signal);
     const machine = measureMachineLoad();
     if (options.task !== undefined) {
       const { performTask } = await import('../sql/task.ts');
@@ -126,7 +129,7 @@ export async function runInRealTime(
       const logsRequests = callsOtherKinds(plan) && host.logRequests?.() !== undefined;
       const happened = await runExperiment(
         plan,
-        { system, workload, host, timeline, history, statements },
+        { system, workload, host: inquiry?.host ?? host, timeline, history, statements },
         {
           signal,
           onEvent,
@@ -149,6 +152,7 @@ export async function runInRealTime(
     const wasStartInterrupted = host === undefined && options.signal.aborted;
     if (!wasStartInterrupted) fail(error);
   } finally {
+    await inquiry?.finish().catch(fail);
     if (!options.signal.aborted) await host?.findMovedServer?.().then((node) => (movedServer = node), fail);
     await saveMessageLog(host, run).catch(fail);
     reportPrintedStatuses();
@@ -157,6 +161,9 @@ export async function runInRealTime(
     statements.close();
     await history.close();
   }
+  // What the experiment makes of the command's effects does not matter.
+  if (inquiry?.answer)
+    return { interrupted: options.signal.aborted, seen: undefined, answer: inquiry.answer };
   if (movedServer !== undefined) return { interrupted: options.signal.aborted, seen: undefined, movedServer };
   if (failure !== undefined) throw failure;
   return { interrupted: options.signal.aborted, seen: history.seenViolation(), result };

@@ -92,6 +92,11 @@ export const system: ProgramSystem = {
   program: {
     needs: [{ name: 'etcd', package: 'etcd-server', version: ['--version'] }],
     ports: [CLIENT_PORT, PEER_PORT],
+    // etcdctl refuses a variable beside its option.
+    toolVariables: (nodes, commandLine): Record<string, string> =>
+      commandLine.includes('--endpoints')
+        ? {}
+        : { ETCDCTL_ENDPOINTS: nodes.map(({ id, at }) => at(id, CLIENT_PORT)).join(',') },
     command: ({ id, nodes, at, address, data, version, options }) => ({
       argv: [
         'etcd',

@@ -1,4 +1,4 @@
-/** `faultline debug [RUN]`: replays a run to a moment, and stops one node in a debugger. */
+/** `faultline debug [RUN]`: replays a run to a moment, and stops one node in a debugger or runs a command. */
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { parseDuration } from '../../../plan/fields/units.ts';
 import { parseCountArgument, parseSeedArgument } from '../../options/parsers.ts';
@@ -6,7 +6,7 @@ import type { DebugOptions } from './debug.ts';
 
 export function debugCommand(): Command {
   return new Command('debug')
-    .description('replay a run or a failing seed to a moment, and stop there in a debugger')
+    .description('replay a run or a failing seed to a moment, and stop there in a debugger or run a command')
     .usage('[run] [options] [-- gdb-arguments...]')
     .argument('[run]', 'run folder, or folder of a failing seed (default: "results/latest")')
     .argument('[gdb-arguments...]', 'passed to gdb, which has already connected when it runs their commands')
@@ -35,6 +35,12 @@ export function debugCommand(): Command {
         'do not start gdb; write a core file of each process that crashed or hung',
       ).conflicts(['at', 'step', 'op', 'listen']),
     )
+    .addOption(
+      new Option(
+        '--run <command>',
+        'do not start gdb; run a line of the shell at that moment, beside the clients or on the --node',
+      ).conflicts(['step', 'program', 'listen', 'core']),
+    )
     .addHelpText(
       'after',
       `
@@ -46,6 +52,9 @@ Breakpoints, watchpoints, "continue", "step" and "reverse-continue" work; changi
 time, a step or an op to stop at, it ends where gdb has left it.
 For a test of go-test that ran as WebAssembly, the stacks of its goroutines are printed instead.
 
+With --run, the cluster runs on while the command does, and no fault starts or ends. The command's output
+and exit code become those of Faultline. It is killed after two virtual minutes, with exit code 124.
+
 A simulation of your own system runs under Node.js's inspector instead, on
 127.0.0.1:9229. When Chrome or VS Code attaches, it stops in the function that
 got the failing operation, or that ran when an invariant broke.
@@ -53,6 +62,7 @@ got the failing operation, or that ran when an invariant broke.
 Examples:
   faultline debug results/latest
   faultline debug results/latest --node n2 --at 1.5s
+  faultline debug results/latest --at 12s --run 'etcdctl endpoint status'
   faultline debug results/latest --op 2660 -- -ex 'break setCommand' -ex continue
   faultline debug results/exec/server-4db15ecc/seed-17 --at end
   faultline debug results/latest --core /tmp/server.core

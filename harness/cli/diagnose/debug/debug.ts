@@ -18,22 +18,23 @@ import { divergenceLines } from '../../../views/terminal/comparison-lines.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
 import { stderr, stdout } from '../../output.ts';
 import { withRecording, type RecordingOptions } from '../with-recording.ts';
+import { ask } from './ask.ts';
 import { interruptibly } from '../../interruption.ts';
 
 export interface DebugOptions extends StopPointOptions, RecordingOptions {
   readonly listen?: string | true;
   readonly core?: string;
+  readonly run?: string;
 }
 
-export function debug(
-  path: string,
-  gdbArguments: readonly string[],
-  options: DebugOptions,
-): Promise<ExitCode> {
-  const { listen, core } = options;
-  const startsGdb = (listen ?? core) === undefined;
+export function debug(path: string, gdbArguments: readonly string[], options: DebugOptions): Promise<number> {
+  const { listen, core, run } = options;
+  const startsGdb = (listen ?? core ?? run) === undefined;
   if (!startsGdb && gdbArguments.length > 0)
-    throw new SetupError(`${listen ? '--listen' : '--core'} starts no gdb, so it takes no arguments for gdb`);
+    throw new SetupError(
+      `${listen ? '--listen' : core ? '--core' : '--run'} starts no gdb, so it takes no arguments for gdb`,
+    );
+  if (run !== undefined) return ask(path, run, options);
   return withRecording(path, options, async (recording) => {
     if (recording.kind === 'plan' && recording.summary === undefined)
       return openInspector(recording, gdbArguments, options);

@@ -25,7 +25,7 @@ import { errorText } from '../../../../nemesis/holds.ts';
 import type { FileTraces } from '../../../../nemesis/moments/file-trace.ts';
 import type { ClientEnv, Json, NodeId } from '../../../../systems/contract.ts';
 import { isFileMoment, type HeldNode, type Moment } from '../../../../nemesis/moments/moment.ts';
-import type { Address, ProgramEnv, RunOn } from '../../../../systems/program.ts';
+import type { Address, Command, ProgramEnv, RunOn } from '../../../../systems/program.ts';
 import { topologyOf, type Topology } from '../../topology.ts';
 import type { Host, HostStatus } from '../../host.ts';
 import { startOrCleanUp } from '../../start-host.ts';
@@ -409,6 +409,16 @@ class ProgramHost implements Host {
         throw new NothingToDo(`${node} is ${state}: ${errorText(error)}`, { cause: error });
       throw error;
     }
+  }
+
+  shellCommand(line: string, id: NodeId | undefined): Command {
+    const nodes = (id === undefined ? this.#topology.clientNodes : [id]).map((one) => this.#node(one));
+    const env = this.#options.system.program.toolVariables?.(
+      nodes.map(({ description }) => description),
+      line,
+    );
+    const command = { argv: ['sh', '-c', line], env: { ...nodes[0]!.release.env, ...env } };
+    return id === undefined ? command : nodes[0]!.placeCommand({ ...command, env: { ...env } });
   }
 
   async hasNoData(rule: string): Promise<boolean> {

@@ -429,6 +429,11 @@ export class ProgramNode {
     return this.steps.hasHadStep ? Promise.all([server, this.#options.sandbox.processes.kill()]) : server;
   }
 
+  /** Returns the command that `run` would start. */
+  placeCommand(command: Command): Command {
+    return { ...commandInNode(this, this.#options, command), cwd: this.description.data };
+  }
+
   async #shutDown(process: Pick<NodeProcess, 'end'>): Promise<ShutdownResult> {
     this.#isShuttingDown = true;
     try {

@@ -105,6 +105,7 @@ async function executeRequest({
   task,
   copy,
   cutOff,
+  question,
   isLive,
   asks,
 }: RunRequest): Promise<void> {
@@ -131,6 +132,7 @@ async function executeRequest({
       task,
       copy,
       cutOff,
+      question,
       ...(schedule && { schedule }),
       ...(isLive && { liveControl }),
     });

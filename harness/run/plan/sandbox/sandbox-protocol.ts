@@ -11,6 +11,7 @@ import type { SerializedError } from '../../../../platform/node/rpc.ts';
 import type { LogSource, RunEvent } from '../events.ts';
 import type { RunHandle } from '../live.ts';
 import type { CutOff, ExecutionResult } from '../executor.ts';
+import type { Question } from '../question.ts';
 import type { SqlTask } from '../../sql/task.ts';
 
 export interface RunRequest {
@@ -22,6 +23,7 @@ export interface RunRequest {
   readonly task: SqlTask | undefined;
   readonly copy: ClusterCopy | undefined;
   readonly cutOff: CutOff | undefined;
+  readonly question: Question | undefined;
   /** Whether there is a live observer. If `asks` is true, the observer is asked before a violation ends the run. */
   readonly isLive: boolean;
   readonly asks: boolean;

@@ -75,6 +75,7 @@ export const sandboxExecutor: RunExecutor = async (plan, folder, options) => {
     task: options.task,
     copy: options.copy,
     cutOff: options.cutOff,
+    question: options.question,
     folder: folder.path,
     log: options.log ?? [],
     isLive: live !== undefined,
