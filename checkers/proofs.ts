@@ -105,10 +105,11 @@ const READERS: { readonly [Form in ProofForm]: (check: Check) => readonly Draft[
   sessions: ({ details }) => (details as SessionDetails).proofs.map(proofOfTable),
   dependencies(check) {
     const { broken, others = [] } = detailsOf([check], 'transactions')!;
-    // The latest transaction completes the cycle.
-    return [...broken, ...others].map(({ transactions }) =>
-      endingInFailure(transactions.map(({ begin }) => begin).sort((a, b) => a - b)),
-    );
+    return [...broken, ...others].map(({ transactions, failing }) => {
+      const involved = transactions.map(({ begin }) => begin).sort((a, b) => a - b);
+      // Without a cited read, the latest transaction completes the cycle.
+      return { failing: [failing ?? involved.at(-1)], involved };
+    });
   },
   'lost appends'(check) {
     const { first } = detailsOf([check], 'durability')!.lost;

@@ -11,7 +11,7 @@ import { isClientOp, type Json, type Op } from '../../history/op.ts';
 import { FunctionNameMap } from '../by-function.ts';
 import { withCaveats } from '../caveats.ts';
 import { valid } from '../conclusion.ts';
-import { FaultLog, displayedStartTime, wasActive, type Fault } from './faults.ts';
+import { FaultLog, countedFaults, displayedStartTime, wasActive, type Fault } from './faults.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { outcomesOf, type ProcedureOutcomes } from './outages/downtime.ts';
 import { OutageMeter } from './outages/meter.ts';
@@ -140,7 +140,12 @@ export class AvailabilityChecker implements Checker {
 
     const others = [...this.#faultLog.unrecognizedActions];
     const note = others.length === 0 ? '' : `; not counted as faults: ${others.join(', ')}`;
-    return { checker: 'availability', ...valid(null), summary: summaryOf(details) + note, details };
+    return {
+      checker: 'availability',
+      ...valid(null),
+      summary: summaryOf(details, countedFaults(faults).length) + note,
+      details,
+    };
   }
 
   /** Records a nemesis op. Returns whether the set of active faults may have changed. */
@@ -239,11 +244,11 @@ export function longestOutageText(details: AvailabilityDetails | undefined): str
   return describeLongestOutage(writes) + limit;
 }
 
-function summaryOf({ windows, inside, outside }: AvailabilityDetails): string {
+function summaryOf({ inside, outside }: AvailabilityDetails, faultCount: number): string {
   const rate = ({ ok, seconds }: PeriodOutcomes): string =>
     `${ok} ok${seconds === 0 ? '' : ` in ${seconds.toFixed(1)} s`}`;
   // Do not claim that there were no faults, since they may not have been recorded.
-  if (windows.length === 0) return rate(outside);
-  const count = `${windows.length} ${windows.length === 1 ? 'fault' : 'faults'}`;
+  if (faultCount === 0) return rate(outside);
+  const count = `${faultCount} ${faultCount === 1 ? 'fault' : 'faults'}`;
   return `${count}: ${rate(inside)} during faults, ${rate(outside)} otherwise`;
 }

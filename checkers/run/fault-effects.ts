@@ -3,7 +3,14 @@ import { getOwnProperty } from '../../history/json.ts';
 import type { Op } from '../../history/op.ts';
 import type { OwnCaveat } from '../caveats.ts';
 import { bystanderCaveats, mayAffect } from './bystanders.ts';
-import { FaultLog, isImportedFault, displayedStartTime, wasActive, type Fault } from './faults.ts';
+import {
+  FaultLog,
+  countedFaults,
+  isImportedFault,
+  displayedStartTime,
+  wasActive,
+  type Fault,
+} from './faults.ts';
 import {
   listShutdownKills,
   whyNeverActive,
@@ -106,7 +113,7 @@ export class FaultEffects {
       unhealed: counted.filter(isUnhealed).flatMap(missingEffectProblems),
       lacks: [...idleLanes, ...counted.filter((fault) => !isUnhealed(fault)).flatMap(missingEffectProblems)],
       caveats,
-      summary: faultsText(active, counts.observed),
+      summary: active.length === 0 ? '' : faultsText(countedFaults(faults)),
     };
   }
 
@@ -223,12 +230,11 @@ function isUnhealed({ outcome, isUndone, problem }: Fault): boolean {
   );
 }
 
-/** Returns an empty string if no fault is recorded, because other tools' histories may omit faults. */
-function faultsText(faults: readonly Fault[], observed: number): string {
-  if (faults.length === 0) return '';
-  const foreign = faults.filter(isImportedFault).length;
-  const [count, verb] = foreign > 0 ? [foreign, 'recorded'] : [observed, 'observed'];
-  return `, ${count} ${count === 1 ? 'fault' : 'faults'} ${verb}`;
+function faultsText(faults: readonly Fault[]): string {
+  const count = `${faults.length} ${faults.length === 1 ? 'fault' : 'faults'}`;
+  if (faults.some(isImportedFault)) return `, ${count} recorded`;
+  const observed = faults.filter(({ tookEffect }) => tookEffect === true).length;
+  return `, ${observed < faults.length ? `${observed} of ` : ''}${count} observed`;
 }
 
 function missingEffectProblems(fault: Fault): string[] {

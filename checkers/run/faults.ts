@@ -190,6 +190,11 @@ export function wasActive({ outcome }: Fault): boolean {
   return outcome === 'on' || outcome === 'stopped';
 }
 
+/** Returns the faults that every view counts: those that were active. A procedure is one fault, whatever its steps. */
+export function countedFaults(faults: readonly Fault[]): readonly Fault[] {
+  return faults.filter((fault) => wasActive(fault) && fault.procedure === undefined);
+}
+
 function getProperty(value: Json | undefined, name: string): Json | undefined {
   if (typeof value !== 'object' || value === null || !(name in value)) return undefined;
   return (value as { readonly [key: string]: Json })[name];

@@ -230,10 +230,11 @@ export class RecoveryChecker implements Checker {
     const calmReports = this.#calmReports.flatMap((report) => omissions.unexcusedCalm(report));
     const failedReads = [...this.#reads.values()].filter(({ isAnswered }) => !isAnswered);
     const unanswered = failedReads.map(({ key }) => key);
+    const healTime = this.#faults.faults.reduce((last, { endTime = -1 }) => Math.max(last, endTime), -1);
     const seconds =
       this.#startTime === undefined || this.#lastOk === undefined
         ? null
-        : (this.#lastOk - this.#startTime) / 1e9;
+        : (this.#lastOk - (healTime < 0 ? this.#startTime : healTime)) / 1e9;
     const timeLimit = getJsonField(this.#recoveryTimeoutOp?.value, 'within');
     const waited = this.#lastReads && {
       ...this.#lastReads,
@@ -328,7 +329,7 @@ export class RecoveryChecker implements Checker {
     const answered =
       this.#reads.size === 0
         ? 'the plan has no reads'
-        : `${this.#reads.size === 1 ? 'the final read' : `all ${this.#reads.size} final reads`} answered within ${Math.max(0.01, seconds!).toFixed(2)} s of the last heal`;
+        : `${this.#reads.size === 1 ? 'the final read' : `all ${this.#reads.size} final reads`} answered within ${Math.max(0.01, seconds!).toFixed(2)} s${healTime < 0 ? '' : ' of the last heal'}`;
     const progress = worstOf([
       judgeProgress(calmReports, catchUp),
       judgeUnservingNodes(this.#unserving),

@@ -11,6 +11,8 @@ import { describePredicateProof } from './proofs/phantoms.ts';
 export type Anomaly = { readonly [member in keyof AnomalyText]: AnomalyText[member] } & {
   /** The transactions that the sentences call T1, T2, … */
   readonly transactions: readonly ProofTransaction[];
+  /** The index of the invocation of the last transaction whose read the proof cites. */
+  readonly failing?: number;
   /** The number of further anomalies of the same kind. */
   readonly more?: number;
 };
@@ -26,6 +28,7 @@ export function anomalyOf(evidence: ProofEvidence, proof: Proof): Anomaly {
   return {
     ...account,
     transactions,
+    ...(labels.lastReader !== undefined && { failing: labels.lastReader }),
     ...(similarCount && { more: similarCount }),
   };
 }
@@ -64,9 +67,19 @@ function describeProof(labels: ProofLabels, proof: Proof): AnomalyText {
       return describeCycle(labels, proof);
     case 'forced':
     case 'cases':
-    case 'exhausted':
-      return explainRegisterProof(proof.part?.history.recording ?? labels.recording, proof, (transaction) =>
-        labels.label(proof.part?.transactions[transaction] ?? transaction),
+    case 'exhausted': {
+      const whole = (transaction: number): number => proof.part?.transactions[transaction] ?? transaction;
+      const { cycle = [], ...text } = explainRegisterProof(
+        proof.part?.history.recording ?? labels.recording,
+        proof,
+        (transaction) => labels.label(whole(transaction)),
       );
+      for (const { reader } of cycle) if (reader !== undefined) labels.noteReader(whole(reader));
+      const circle = cycle.map(({ from, before }) => ({
+        transaction: labels.tableRowIndex(whole(from)),
+        before,
+      }));
+      return { ...text, ...(circle.length > 1 && { circle }) };
+    }
   }
 }

@@ -239,5 +239,9 @@ function faultBefore({ from, until }: MeasuredOutage, faults: readonly AimedFaul
   if (found === undefined) return null;
 
   const { name, description = nodesHitBy(found.fault).join(' ') } = found.fault;
-  return { fault: name, text: `${name} ${description}`.trim() + (found.hitsLeader ? ' (leader)' : '') };
+  return {
+    fault: name,
+    text:
+      (name === 'do' ? description : `${name} ${description}`.trim()) + (found.hitsLeader ? ' (leader)' : ''),
+  };
 }

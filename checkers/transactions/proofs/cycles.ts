@@ -37,6 +37,7 @@ export function describeCycle(labels: ProofLabels, proof: CycleProof): AnomalyTe
   const steps = cycleSteps(labels, proof);
   const described = steps.map((step) => describeStep(labels, proof.dependencies, step));
   const lost = findUnderlyingLostAppend(labels, steps);
+  if (lost) labels.noteReader(lost.loss.lastRead.reader);
   return {
     ...cycleName(steps),
     ...(lost && { title: LOST_APPEND }),
@@ -93,6 +94,7 @@ export function describeStep(
         caption: `appended to ${labels.keyName(key)} before`,
       };
     case WRITE_READ:
+      labels.noteReader(to);
       return {
         sentence: `${other} read ${labels.mentionElement(element)} from ${labels.keyName(key)}, which ${one} appended, so ${other} came after ${one}.`,
         caption: `its ${labels.mentionElement(element)} in ${labels.keyName(key)} was read by`,
@@ -108,6 +110,7 @@ export function describeStep(
         caption: 'ended before the start of',
       };
     default:
+      labels.noteReader(from);
       return {
         sentence: `${one} read ${labels.keyName(key)} without ${labels.mentionElement(element)}, which ${other} appended, so ${one} came before ${other}.`,
         caption: `read ${labels.keyName(key)} without ${labels.mentionElement(element)} of`,
@@ -131,6 +134,7 @@ function describeAppendOrder(
     const second = elements.lastIndexOf(later);
     return first >= 0 && (isRead ? second > first : second < 0);
   })!;
+  labels.noteReader(reader);
   const one = labels.label(from);
   const other = labels.label(to);
   const at = labels.keyName(key);

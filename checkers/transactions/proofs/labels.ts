@@ -46,6 +46,7 @@ export class ProofLabels {
   readonly recording: Recording;
   readonly #labelledTransactions: number[] = [];
   readonly #mentionedElements = new Set<number>();
+  #lastReader: number | undefined;
 
   constructor(evidence: ProofEvidence) {
     this.evidence = evidence;
@@ -55,6 +56,16 @@ export class ProofLabels {
   label(transaction: number): string {
     if (!this.#labelledTransactions.includes(transaction)) this.#labelledTransactions.push(transaction);
     return `T${this.tableRowIndex(transaction) + 1}`;
+  }
+
+  /** Notes that the proof rests on a read of this transaction. */
+  noteReader(transaction: number): void {
+    this.#lastReader = Math.max(this.#lastReader ?? -1, this.recording.begins.at(transaction));
+  }
+
+  /** The index of the invocation of the latest such transaction. Its result completes the anomaly. */
+  get lastReader(): number | undefined {
+    return this.#lastReader;
   }
 
   /** Returns the transaction's position in the table, or -1. */

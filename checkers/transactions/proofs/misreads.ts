@@ -13,7 +13,11 @@ import { describeInternalAnomaly } from './own.ts';
 type UnnamedAnomalyText = Omit<AnomalyText, 'name'>;
 
 export function describeMisread(labels: ProofLabels, misread: ReadAnomaly): AnomalyText {
-  return { name: misread.name, ...DESCRIBE_BY_ANOMALY[misread.name](labels, misread) };
+  const { name, reader, other } = misread;
+  // An incompatible order cites reads that are found only while it is described.
+  if (name !== 'incompatible order' && reader >= 0) labels.noteReader(reader);
+  if (name === 'lost update') labels.noteReader(other);
+  return { name, ...DESCRIBE_BY_ANOMALY[name](labels, misread) };
 }
 
 const DESCRIBE_BY_ANOMALY: {
@@ -169,6 +173,7 @@ function describeReorderedAppends(
     const second = read.elements.indexOf(element);
     return second >= 0 && (first < 0 || first > second);
   })!;
+  labels.noteReader(reader);
   const preposition = elements.includes(earlier) ? 'before' : 'without';
   const seen = `${labels.label(reader)} read ${labels.keyName(key)} with ${labels.mentionElement(element)} ${preposition} ${labels.mentionElement(earlier)}.`;
   return { sentences: [appended, seen] };
@@ -199,6 +204,7 @@ function describeDivergentReads(labels: ProofLabels, { reader, key }: ReadAnomal
   };
   const fork = (one: ListRead, other: ListRead): string => {
     const [a, b] = forkOf(one, other)!;
+    for (const read of [one, other]) labels.noteReader(read.reader);
     return `${labels.label(one.reader)} read ${labels.mentionElement(a)} at the position in ${labels.keyName(key)} where ${labels.label(other.reader)} read ${labels.mentionElement(b)}. Appends never change earlier elements, so both reads cannot be right.`;
   };
   const loss = findLostElements(labels, key);

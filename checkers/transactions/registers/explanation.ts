@@ -22,6 +22,19 @@ import { findPathToTargets, findOrderingReason } from './reasons.ts';
 
 type TransactionNamer = (transaction: number) => string;
 
+/** Why the transaction `from` precedes the next one of a cycle, and whose read shows that. */
+interface CycleEdge {
+  readonly from: number;
+  readonly before: string;
+  readonly reader?: number | undefined;
+}
+
+/** `cycle` is the one with which the sentences end. */
+interface Argument {
+  readonly sentences: readonly string[];
+  readonly cycle?: readonly CycleEdge[] | undefined;
+}
+
 /** The maximum number of deductions to print. A reader cannot follow more. */
 const MAX_DEDUCTIONS = 14;
 /** A shortened proof keeps this many of its last deductions, because they state the contradiction. */
@@ -31,15 +44,16 @@ export function explainRegisterProof(
   recording: Recording,
   proof: Extract<Proof, { kind: 'forced' | 'cases' | 'exhausted' }>,
   transactionNamer: TransactionNamer,
-): AnomalyText {
+): AnomalyText & Argument {
   if (proof.kind === 'exhausted') return describeExhaustedSearch(recording, proof, transactionNamer);
-  const sentences = buildProofSentences(recording, proof, transactionNamer);
+  const { sentences, cycle } = buildArgument(recording, proof, transactionNamer);
   const left = sentences.length - MAX_DEDUCTIONS;
   // A proof by cases is cut at its end, because its last deductions would otherwise appear under the wrong assumption.
   const cutAt = MAX_DEDUCTIONS - (proof.kind === 'forced' ? LAST_DEDUCTIONS : 0);
   return {
     ...getAnomalyName(proof),
     sentences: left > 1 ? sentences.toSpliced(cutAt, left, `… and ${left} more steps.`) : sentences,
+    ...((left <= 1 || proof.kind === 'forced') && { cycle }),
   };
 }
 
@@ -104,26 +118,26 @@ function getAnomalyName(
   return { name: order === 'time' ? 'stale read, in real time' : 'stale read, within sessions' };
 }
 
-function buildProofSentences(
-  recording: Recording,
-  proof: Proof,
-  transactionNamer: TransactionNamer,
-): readonly string[] {
+function buildArgument(recording: Recording, proof: Proof, transactionNamer: TransactionNamer): Argument {
   if (proof.kind === 'forced')
     return new CycleExplainer(recording, proof.constraints, transactionNamer).explain(proof.edges);
-  if (proof.kind !== 'cases') return [];
+  if (proof.kind !== 'cases') return { sentences: [] };
   const { versions, one, other, proofs } = proof;
   const first = versions.allVersions[one]!;
   const second = versions.allVersions[other]!;
   const a = transactionNamer(first.writer);
   const b = transactionNamer(second.writer);
   const key = recording.keys[first.key]!.name;
-  return [
-    `Suppose ${b} wrote to ${key} before ${a}.`,
-    ...buildProofSentences(recording, proofs[0]!, transactionNamer),
-    `Suppose ${a} wrote to ${key} before ${b}.`,
-    ...buildProofSentences(recording, proofs[1]!, transactionNamer),
-  ];
+  const [firstCase, secondCase] = proofs.map((each) => buildArgument(recording, each, transactionNamer));
+  return {
+    sentences: [
+      `Suppose ${b} wrote to ${key} before ${a}.`,
+      ...firstCase!.sentences,
+      `Suppose ${a} wrote to ${key} before ${b}.`,
+      ...secondCase!.sentences,
+    ],
+    cycle: secondCase!.cycle,
+  };
 }
 
 /** One sentence of a proof: the reason why the transaction `from` came before the transaction `to`. */
@@ -155,7 +169,7 @@ class CycleExplainer {
     this.#transactionNamer = naming;
   }
 
-  explain(edges: readonly number[]): readonly string[] {
+  explain(edges: readonly number[]): Argument {
     const rows = this.#constraints.graph.edgeOffsets();
     // Start at a transaction, so that no step is split.
     const start = Math.max(
@@ -164,8 +178,24 @@ class CycleExplainer {
     );
     const steps = this.#stepsOf([...edges.slice(start), ...edges.slice(0, start)]);
     const wraps = steps.length > 2 && isTransitive(steps.at(-1)!, steps[0]!);
-    this.#explainSteps(wraps ? [{ ...steps[0]!, from: steps.at(-1)!.from }, ...steps.slice(1, -1)] : steps);
-    return [...this.#printedDeductions, CYCLE_SENTENCE];
+    const cycle = wraps ? [{ ...steps[0]!, from: steps.at(-1)!.from }, ...steps.slice(1, -1)] : steps;
+    this.#explainSteps(cycle);
+    return {
+      sentences: [...this.#printedDeductions, CYCLE_SENTENCE],
+      cycle: cycle.map((step) => this.#edgeOf(step)),
+    };
+  }
+
+  #edgeOf({ from, to, kind, place }: Step): CycleEdge {
+    if (kind === SESSION_EDGE) return { from, before: 'earlier in the same session' };
+    if (kind === TIME_EDGE) return { from, before: 'ended before the start of' };
+
+    const version = this.#constraints.graph.edgeElementAt(place);
+    const key = this.#keyNameOf(version);
+    if (kind === WRITE_READ)
+      return { from, before: `its ${this.#formatVersion(version)} in ${key} was read by`, reader: to };
+    if (kind === WRITE_WRITE) return { from, before: `wrote to ${key} before` };
+    return { from, before: `read ${key} without the write of`, reader: from };
   }
 
   #explainPath(edges: readonly number[]): void {

@@ -1,6 +1,6 @@
 /** Runs the campaign of a plan from its start to its report, and records and shrinks its failures. */
 import { rmSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
+import { basename, dirname, resolve } from 'node:path';
 import { cpuTimeWithDescendants } from '../../../platform/os/process-table.ts';
 import { formatPath } from '../../../platform/text/paths.ts';
 import { uncheckedInvariantsOf } from '../../plan/system/chosen-invariants.ts';
@@ -239,6 +239,7 @@ async function reportOf(
     maxUnknown: plan.explore?.maxUnknown ?? MAX_UNKNOWN_FRACTION,
     uncheckedInvariants: uncheckedInvariantsOf(plan) ?? explored.uncheckedInvariants,
     file,
+    system: basename(plan.system.name),
     host: plan.host,
     first: plan.seed,
     steered: settings.steer,

@@ -61,6 +61,7 @@ export const campaignReportSchema = z.object({
     .array(z.object({ name: z.string(), fields: z.array(z.string()).readonly() }))
     .readonly()
     .optional(),
+  system: z.string().optional(),
   host: z.string(),
   first: wholeNumber,
   steered: z.boolean(),

@@ -99,6 +99,8 @@ export interface CampaignReport {
   readonly caveats: readonly CountedCaveat[];
   /** The caveats that name a check which was left out. Absent if there are none. */
   readonly leftOut?: readonly (Caveat & Excuse & { readonly seeds: number })[] | undefined;
+  /** The name of a plan's system, or of its module. */
+  readonly system?: string | undefined;
   readonly host: string;
   /** The first of the consecutive seeds. */
   readonly first: number;

@@ -74,7 +74,7 @@ export function copyableCommand(line: string, purpose: string): Markup {
 
 export function callout(tone: Tone, title: string | undefined, sentences: readonly Content[]): Markup {
   const heading = title !== undefined && markup`<p class="pattern">${title}</p>`;
-  return markup`<div class="callout ${tone}">${heading}${sentences.map((sentence) => markup`<p>${sentence}</p>`)}</div>`;
+  return markup`<div class="callout ${tone}">${heading}${sentences.map((sentence) => markup`<p>${typeof sentence === 'string' ? withCode(sentence) : sentence}</p>`)}</div>`;
 }
 
 /** Shows `part of whole` with a bar. */

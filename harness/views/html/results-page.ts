@@ -13,6 +13,7 @@ export interface ResultRow {
   readonly files: string | undefined;
   readonly startedAt: Date | undefined;
   readonly status: Status;
+  readonly system?: string | undefined;
   readonly host?: string;
   /** The number of a run's operations, or of a campaign's seeds. */
   readonly size?: number;
@@ -28,7 +29,7 @@ export function resultsPageHtml(
 ): string {
   const rows = [...campaigns, ...runs];
   const filters = markup`<div class="controls filters"><input type="search" name="q" data-filter aria-label="Filter" placeholder="Filter by plan, seed or finding">
-${columnFilter('Result', rows, ({ status }) => status.text)}${columnFilter('Host', rows, ({ host }) => host)}<span id="filter-count" class="soft" aria-live="polite"></span></div>`;
+${columnFilter('Result', rows, ({ status }) => status.text)}${columnFilter('System', rows, ({ system }) => system)}${columnFilter('Host', rows, ({ host }) => host)}<span id="filter-count" class="soft" aria-live="polite"></span></div>`;
   const empty = markup`<section><p>No runs yet. Run a plan, and reload this page.</p></section>`;
   return pageHtml({
     kind: 'All results',
@@ -55,10 +56,11 @@ function columnFilter(
 
 function listSection(kind: string, unit: string, rows: readonly ResultRow[]): Section | undefined {
   if (rows.length === 0) return undefined;
-  const cells = rows.map(({ name, page, files, startedAt, status, host, size, findings }) => [
+  const cells = rows.map(({ name, page, files, startedAt, status, system, host, size, findings }) => [
     link(page, name),
     badge(status),
     findingList(findings),
+    system,
     host,
     size !== undefined && formatWithCommas(size),
     startedAt && formatUtc(startedAt),
@@ -68,6 +70,7 @@ function listSection(kind: string, unit: string, rows: readonly ResultRow[]): Se
     kind,
     narrowColumn('Result'),
     'Findings',
+    'System',
     narrowColumn('Host'),
     numberColumn(unit),
     narrowColumn('Started (UTC)'),

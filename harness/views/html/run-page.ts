@@ -2,7 +2,16 @@
 import type { WhyReport } from '../../store/why.ts';
 import { isMeasurement } from '../report/measurement.ts';
 import type { Diagram, RunData, TransactionProof, Verdict } from '../page/data.ts';
-import { codeBlock, callout, chartFrame, copyableCommand, narrowColumn, note, table } from './components.ts';
+import {
+  codeBlock,
+  callout,
+  withCode,
+  chartFrame,
+  copyableCommand,
+  narrowColumn,
+  note,
+  table,
+} from './components.ts';
 import { badge, pageHtml, type Page, type Section, type Status } from './document.ts';
 import { faultsSection, outagesSection } from './fault-sections.ts';
 import { markup } from './markup.ts';
@@ -112,7 +121,7 @@ function checksSection({ checks }: RunPage): Section {
     return [
       checker,
       badge(isMeasurement(check) ? { text: 'measured', tone: 'neutral' } : { text: verdict, tone: verdict }),
-      [summary, warnings.map((warning) => markup`<p class="warning">${warning}</p>`)],
+      [withCode(summary), warnings.map((warning) => markup`<p class="warning">${withCode(warning)}</p>`)],
     ];
   });
   const columns = [narrowColumn('Check'), narrowColumn('Result'), 'Summary'];

@@ -37,6 +37,7 @@ export function counterexampleSection({
 <div class="controls"><span class="controls"${orders.length === 0 && ' hidden'}><button id="earlier">Previous step</button><button id="later">Next step</button><select id="orders" aria-label="Order"${orders.length < 2 && ' hidden'}>${options}</select><span id="place" class="soft"></span></span>
 <span class="controls end"><button id="zoom-out" aria-label="Zoom out">−</button><button id="zoom-in" aria-label="Zoom in">+</button><button id="timeline-reset" aria-label="Reset the view">Reset</button><label><input type="checkbox" id="to-scale"> To scale</label></span></div>
 <div id="timeline" class="timeline" tabindex="0" aria-label="Counterexample; the arrow keys step, and plus and minus zoom"></div>
+<p class="note readout" id="timeline-readout">Select an operation to see its details.</p>
 <p id="state" aria-live="polite"></p>
 <ul id="remaining"></ul>`;
   return { id: 'counterexample', title: 'Counterexample', body };

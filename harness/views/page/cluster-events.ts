@@ -67,6 +67,11 @@ export class ClusterEvents {
       { class: `event ${classes.map((name) => `is-${name}`).join(' ')}` },
       element('time', {}, (time / 1000).toFixed(4)),
       this.#picture([svgElement('path', { class: 'lifelines', d: lifelines }), ...this.#signs(row)]),
+      element(
+        'b',
+        { class: 'route' },
+        kind === 'message' ? lanes.map((lane) => names[lane]).join(' → ') : '',
+      ),
       element('span', {}, hasOwner ? `${names[lanes[0]!]}: ` : kind === 'violation' ? '✗ ' : '', text),
       element('i', {}, remark ?? ''),
     );

@@ -93,6 +93,7 @@ export class ClusterView {
       byId('cluster-events').focus();
       letters[key]!();
     });
+    keepAcrossVisits(cursor);
     onResize(byId('cluster'), () => {
       this.#logColumns = LOG_COLUMNS.max;
       this.#draw();
@@ -126,6 +127,30 @@ export class ClusterView {
       `Event ${(position + 1).toLocaleString('en')} of ${length.toLocaleString('en')}`;
     if (cursor.data.bands.some((band) => band.length > 0)) this.#drawStates();
     byId('cluster-context').replaceChildren(...contextPanel(cursor));
+  }
+}
+
+/** Puts the cursor back after Back or Forward. A browser restores the controls itself. */
+function keepAcrossVisits(cursor: ClusterCursor): void {
+  const name = `cursor ${location.pathname}`;
+  try {
+    const saved = sessionStorage.getItem(name);
+    addEventListener('pagehide', () =>
+      sessionStorage.setItem(
+        name,
+        JSON.stringify([cursor.detail, cursor.filter, cursor.position, cursor.row.time]),
+      ),
+    );
+    const [visit] = performance.getEntriesByType('navigation') as PerformanceNavigationTiming[];
+    if (saved === null || visit?.type !== 'back_forward') return;
+
+    const [detail, filter, position, time] = JSON.parse(saved) as [Detail, string, number, number];
+    cursor.show(detail, filter);
+    cursor.moveTo(position);
+    // Opened folds are closed again, which shifts the positions.
+    if (cursor.row.time !== time) cursor.moveToTime(time);
+  } catch {
+    // The browser gives this page no storage.
   }
 }
 

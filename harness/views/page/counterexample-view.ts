@@ -15,6 +15,7 @@ import type { Counterexample, FaultWindow, Operation, OrderStep } from './data.t
 import { byId, element, bindKeyActions, CHAR_WIDTH, onResize, svgElement, truncateToWidth } from './dom.ts';
 import { faultBand, drawFaultShading, type TimeAxis } from './fault-band.ts';
 import type { SelectionListener } from './log-view.ts';
+import { onDrag } from './viewport.ts';
 import { ticks, formatTickSeconds } from './ticks.ts';
 
 const MAX_ZOOM = 40;
@@ -44,6 +45,8 @@ export class CounterexampleView {
   readonly #faults: readonly FaultWindow[];
   readonly #onSelect: SelectionListener;
   readonly #frame = byId('timeline');
+  readonly #readout = byId('timeline-readout');
+  readonly #hint = this.#readout.textContent;
   readonly #toScaleCheckbox = byId<HTMLInputElement>('to-scale');
   readonly #orderSelect = byId<HTMLSelectElement>('orders');
   /** The invocations and completions, in the order of the history. */
@@ -73,7 +76,10 @@ export class CounterexampleView {
       ArrowRight: () => this.#goTo(this.#step + 1),
       '+': () => this.#zoomBy(1.5),
       '-': () => this.#zoomBy(1 / 1.5),
-      Home: () => this.#reset(),
+      Home: () => {
+        this.#onSelect(undefined);
+        this.#reset();
+      },
     };
     bindKeyActions(this.#frame, actions);
     byId('earlier').addEventListener('click', actions.ArrowLeft);
@@ -90,12 +96,15 @@ export class CounterexampleView {
       this.#zoomBy(event.deltaY < 0 ? 1.2 : 1 / 1.2);
     };
     this.#frame.addEventListener('wheel', onWheel, { passive: false });
+    onDrag(this.#frame, (pixels) => this.#frame.scrollBy(-pixels, 0));
     onResize(this.#frame, () => this.#draw());
     this.#reset();
   }
 
   #reset(): void {
     this.#zoom = 1;
+    this.#selectedOperation = undefined;
+    this.#readout.textContent = this.#hint;
     this.#goTo(Infinity);
     scrollToFailing(this.#frame);
   }
@@ -109,9 +118,15 @@ export class CounterexampleView {
     this.#draw();
   }
 
+  /** The selected operation stays in place, or else the failing one. */
   #zoomBy(factor: number): void {
+    const kept = this.#selectedOperation ?? this.#counterexample.blocked;
+    const left = (): number =>
+      this.#frame.querySelector(`[data-id="${kept}"] .body`)?.getBoundingClientRect().left ?? 0;
+    const before = left();
     this.#zoom = Math.max(1, Math.min(MAX_ZOOM, this.#zoom * factor));
     this.#draw();
+    this.#frame.scrollBy(left() - before, 0);
   }
 
   /** Unless the axis is to scale, events are evenly spaced in their order, which a clock may not show. */
@@ -241,6 +256,7 @@ export class CounterexampleView {
         details: describeOperation(operation, this.#hasTimes),
         onSelect: () => {
           markSelected(this.#frame, (this.#selectedOperation = id));
+          this.#readout.textContent = describeOperation(operation, this.#hasTimes);
           this.#onSelect(operationToSelection(operation));
         },
       },

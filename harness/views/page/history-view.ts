@@ -51,14 +51,18 @@ export class HistoryView {
 
   show(): void {
     const viewport = this.#viewport;
+    const readout = byId('operations-readout');
+    const hint = readout.textContent;
     const actions: { readonly [key: string]: () => void } = {
-      '+': () => viewport.zoom(1 / 2),
-      '-': () => viewport.zoom(2),
+      '+': () => viewport.zoom(1 / 2, this.#anchor),
+      '-': () => viewport.zoom(2, this.#anchor),
       ArrowLeft: () => viewport.pan(-1 / 4),
       ArrowRight: () => viewport.pan(1 / 4),
       Home: () => {
-        viewport.fit(this.#proofSpan());
-        scrollToFailing(this.#frame);
+        this.#selectedOperation = undefined;
+        readout.textContent = hint;
+        this.#onSelect(undefined);
+        this.#showProof();
       },
     };
     bindKeyActions(this.#frame, actions);
@@ -78,7 +82,20 @@ export class HistoryView {
     onDrag(this.#frame, (pixels) => viewport.pan(-pixels / this.#plotWidth));
     this.#keyFilter?.addEventListener('change', () => this.#draw());
     onResize(this.#frame, () => this.#draw());
-    actions['Home']!();
+    this.#showProof();
+  }
+
+  #showProof(): void {
+    this.#viewport.fit(this.#proofSpan());
+    scrollToFailing(this.#frame);
+  }
+
+  /** A zoom keeps the selected operation in place, or else the failing one, if it is in view. */
+  get #anchor(): number {
+    const { from, until } = this.#viewport;
+    const kept = this.#allOperations.find(({ id }) => id === this.#selectedOperation) ?? this.#focus;
+    const isInView = kept.from <= until && (kept.until ?? until) >= from;
+    return isInView ? Math.max(0, (kept.from - from) / (until - from)) : 1 / 2;
   }
 
   get #operations(): readonly HistoryOperation[] {

@@ -42,6 +42,7 @@ export interface ChartOptions {
 }
 
 const HEIGHT = 190;
+const DOUBLE_CLICK_MS = 400;
 const FONT = '12px system-ui, sans-serif';
 const USAGE_HINT = 'Point at the chart, or use the arrow keys, to see its values.';
 const INTEGER_STEPS = Array.from({ length: 10 }, (_, power) => [1, 2, 5].map((n) => n * 10 ** power)).flat();
@@ -96,7 +97,16 @@ export function lineChart(id: string, options: ChartOptions): void {
     Escape: () => plot.setCursor({ left: -10, top: -10 }),
     Enter: select,
   });
-  plot.over.addEventListener('click', select);
+  // A double click resets a zoomed chart, so a click on one waits for a second.
+  let pendingClick: number | undefined;
+  plot.over.addEventListener('click', ({ detail }) => {
+    clearTimeout(pendingClick);
+    const { from, until } = axisOf(plot);
+    const index = selected;
+    if (detail > 1 || index === undefined) return;
+    if (from <= x[0]! && until >= x.at(-1)!) select();
+    else pendingClick = window.setTimeout(() => onSelect?.(index), DOUBLE_CLICK_MS);
+  });
   onResize(frame, () => plot.setSize(size()));
   // The canvas keeps the colours with which it was drawn.
   matchMedia('(prefers-color-scheme: dark)').addEventListener('change', () => plot.redraw(false));

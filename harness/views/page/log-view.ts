@@ -15,7 +15,8 @@ export interface Selection {
   readonly until: number | null;
 }
 
-export type SelectionListener = (selection: Selection) => void;
+/** Gets undefined when a view is reset. */
+export type SelectionListener = (selection: Selection | undefined) => void;
 
 interface Row {
   readonly time: number;
@@ -31,6 +32,7 @@ const CURSOR_NAME = 'the cursor';
 export class LogView {
   readonly #logs: NodeLogs;
   readonly #faults: readonly Row[];
+  readonly #initial: Selection | undefined;
   readonly #panel = byId('logs');
   readonly #frame = byId('log-lines');
   readonly #nodeCheckboxes = queryAll<HTMLInputElement>('input[data-node]');
@@ -50,7 +52,7 @@ export class LogView {
         ? []
         : [{ time: fault.until, kind: 'fault' as const, text: `▲ ${faultText(fault)} over` }]),
     ]);
-    this.#selection = initial;
+    this.#selection = this.#initial = initial;
     for (const box of this.#nodeCheckboxes) box.addEventListener('change', () => this.#draw());
     for (const type of ['pointerdown', 'click', 'keydown'])
       addEventListener(
@@ -65,11 +67,11 @@ export class LogView {
     this.#draw();
   }
 
-  select(selection: Selection): void {
-    this.#selection = selection;
-    this.#setPinned(true);
+  select(selection: Selection | undefined): void {
+    this.#selection = selection ?? this.#initial;
+    this.#setPinned(selection !== undefined);
     this.#draw();
-    this.#uncoverSource();
+    if (selection !== undefined) this.#uncoverSource();
   }
 
   /** Scrolls the chart or the timeline of the selection, with its details, out from under the panel. */

@@ -25,7 +25,7 @@ function showRun(run: RunData, cluster: ScriptData['cluster']): void {
   });
   const onSelect: SelectionListener = (selection) => {
     logView?.select(selection);
-    clusterView?.moveToTime(selection.until ?? selection.from, selection.name);
+    if (selection !== undefined) clusterView?.moveToTime(selection.until ?? selection.from, selection.name);
   };
   if (counterexample !== null) new CounterexampleView(counterexample, faults, onSelect).show();
   if (history !== null) new HistoryView(run, history, onSelect).show();

@@ -2,6 +2,7 @@
  * Prepares a counterexample for the HTML report and the inspector: its operations as time intervals, and the steps of
  * each order that linearizes all operations but one.
  */
+import { existsSync } from 'node:fs';
 import type { Model } from 'porcupine-ts';
 import { workloadOf } from '../../../workloads/index.ts';
 import { isSystemPath } from '../../hosts/system-path.ts';
@@ -92,6 +93,7 @@ function toPageOperation(operation: DrawnOperation): Operation {
 
 /** Returns the model that the run's operations were checked against, according to its plan. */
 export async function modelOf(folder: RunFolder): Promise<Model | undefined> {
+  if (!existsSync(folder.plan)) return undefined;
   // Loaded on demand: `check` imports this module, and most histories have no plan.
   const { catalogueWithoutModules, loadPlan } = await import('../../plan/index.ts');
   const loaded = loadPlan(folder.plan, { set: [] }, await catalogueWithoutModules(folder.plan));

@@ -2,6 +2,7 @@
 import { detailsOf } from '../../../checkers/details.ts';
 import { FaultLog } from '../../../checkers/run/faults.ts';
 import { procedureOf } from '../../../checkers/run/procedures.ts';
+import { shownNameOfFault } from '../../../history/fault-traits.ts';
 import type { Op } from '../../../history/op.ts';
 import { isManualLane } from '../../../nemesis/index.ts';
 import type { Json } from '../../../systems/contract.ts';
@@ -35,19 +36,24 @@ export function faultsOf(
   descriptions = new FaultDescriptions(),
 ): readonly FaultWindow[] {
   const windows = detailsOf(checks, 'availability')?.windows ?? [];
+  // An action runs until its start is complete, whereas another fault begins then.
+  const startOf = ({ fault, from, started = from }: (typeof windows)[number]): number =>
+    fault === 'do' ? from : started;
   return windows
-    .toSorted((a, b) => (a.started ?? a.from) - (b.started ?? b.from))
-    .map(({ fault, lane, targets, parameters, from, started, until, ok, fail, info, links }) => {
+    .toSorted((a, b) => startOf(a) - startOf(b))
+    .map((window) => {
+      const { fault, lane, targets, parameters, from, started, until, observed, ok, fail, info, links } =
+        window;
       const names = Array.isArray(targets) ? targets.map(String) : [];
       const procedure = procedureOf(parameters);
       const description =
         descriptions.get(lane, started ?? from) ??
         (names.length > 0 ? names.join(' ') : describeParameters(parameters));
       return {
-        name: fault,
+        name: shownNameOfFault(fault),
         targets: names,
-        about: `${description}${procedure === undefined ? '' : ` (step of ${procedure})`}${isManualLane(lane) ? ' (by hand)' : ''}`,
-        from: (started ?? from) / 1e6,
+        about: `${description}${procedure === undefined ? '' : ` (step of ${procedure})`}${isManualLane(lane) ? ' (by hand)' : ''}${fault === 'do' && observed === false ? ', failed' : ''}`,
+        from: startOf(window) / 1e6,
         until:
           (until ?? Math.max(descriptions.end, ...windows.map((other) => other.until ?? other.from))) / 1e6,
         ...(until === null && { isActive: true }),

@@ -1,5 +1,6 @@
 /** Summarizes each run and campaign for the list of results. */
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
+import { basename } from 'node:path';
 import { parseStartTime } from '../../campaign/folder/find-campaigns.ts';
 import { campaignStatus } from '../html/campaign/campaign-status.ts';
 import { testFindingTitle } from '../html/campaign/test-finding-section.ts';
@@ -10,10 +11,11 @@ import type { ResultRow } from '../html/results-page.ts';
 import { runStatus } from '../html/run-status.ts';
 import { NoRunError } from '../report/run-report.ts';
 import { readVerdict } from '../../store/read-verdict.ts';
+import { isSafeFile } from '../../store/run-files.ts';
 import { RunFolder } from '../../store/run-folder.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import { isSeedFolder } from '../../store/seed-folders.ts';
-import { readRunState, type RunLocation } from '../tui/inspect/runs.ts';
+import { MISSING_HISTORY, readRunState, type RunLocation } from '../tui/inspect/runs.ts';
 
 const SEED_RESULTS = { valid: 'passed', invalid: 'failed', unknown: 'unknown' } as const;
 
@@ -32,7 +34,10 @@ export function runRow(location: RunLocation, links: Links): ResultRow {
       findings: pattern === null ? [] : [pattern],
     };
   }
-  const read = readVerdict(new RunFolder(path).verdict);
+  const folder = new RunFolder(path);
+  if (!existsSync(folder.history)) return { ...row, ...missingResultFields(MISSING_HISTORY) };
+
+  const read = readVerdict(folder.verdict);
   if (!('verdict' in read))
     return { ...row, ...missingResultFields(read.isMissing ? undefined : read.problem) };
   const { verdict } = read;
@@ -42,7 +47,8 @@ export function runRow(location: RunLocation, links: Links): ResultRow {
   return {
     ...row,
     page: links.run(path),
-    status: runStatus(verdict, existsSync(new RunFolder(path).shrink)),
+    status: runStatus(verdict, existsSync(folder.shrink)),
+    system: systemOf(folder),
     host,
     size,
     findings,
@@ -57,6 +63,7 @@ export function campaignRow(path: string, name: string, page: string, links: Lin
       ...row,
       page,
       status: campaignStatus(report),
+      system: report.system,
       host: report.host,
       size: report.tally.seeds,
       findings: [
@@ -69,6 +76,13 @@ export function campaignRow(path: string, name: string, page: string, links: Lin
     if (!(error instanceof NoRunError)) throw error;
     return { ...row, ...missingResultFields(isFinished(path) ? error.message : undefined) };
   }
+}
+
+/** A run writes its plan in one form, and parsing hundreds of plans would slow down the list. */
+function systemOf({ path, plan }: RunFolder): string | undefined {
+  const text = isSafeFile(path, plan) ? readFileSync(plan, 'utf8') : '';
+  const name = /^system:\s+(?:\{ )?name: ["']?([^\n,}"']+)/m.exec(text)?.[1]?.trim();
+  return name && basename(name);
 }
 
 function missingResultFields(problem: string | undefined): Pick<ResultRow, 'page' | 'status' | 'findings'> {

@@ -7,16 +7,7 @@ import { unitOf, type CampaignReport } from '../../../campaign/report/report.ts'
 import { byCause } from '../../../campaign/tests/test-findings.ts';
 import { capitalize } from '../../../judge/explain/checks/topic.ts';
 import { truncateText } from '../../report/counterexample.ts';
-import {
-  callout,
-  code,
-  link,
-  longTable,
-  narrowColumn,
-  ratioBar,
-  formatUtc,
-  withCode,
-} from '../components.ts';
+import { callout, code, link, longTable, narrowColumn, ratioBar, formatUtc } from '../components.ts';
 import { pageHtml, type Section, type Tone } from '../document.ts';
 import { filesSection } from '../files-section.ts';
 import type { Links } from '../links.ts';
@@ -159,7 +150,7 @@ function warningsContent(report: CampaignReport): Content {
     ...holdNotes,
     ...(optionError === undefined ? [] : [optionError]),
   ];
-  return sentences.length > 0 && callout('unknown', undefined, sentences.map(withCode));
+  return sentences.length > 0 && callout('unknown', undefined, sentences);
 }
 
 function reasonsSection(

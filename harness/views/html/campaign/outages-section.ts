@@ -1,5 +1,6 @@
 /** The section of a campaign's page that lists its longest outage after each type of fault. */
 import { formatOutageLength } from '../../../../checkers/run/outages/report.ts';
+import { shownNameOfFault } from '../../../../history/fault-traits.ts';
 import type { CampaignReport } from '../../../campaign/report/report.ts';
 import { narrowColumn, note, numberColumn, table } from '../components.ts';
 import type { Section } from '../document.ts';
@@ -7,7 +8,7 @@ import type { Section } from '../document.ts';
 export function outagesSection({ exposure }: CampaignReport): Section | undefined {
   const { outages = [] } = exposure ?? {};
   if (outages.length === 0) return undefined;
-  const rows = outages.map(({ fault, ms, seed }) => [fault, formatOutageLength(ms), seed]);
+  const rows = outages.map(({ fault, ms, seed }) => [shownNameOfFault(fault), formatOutageLength(ms), seed]);
   return {
     id: 'outages',
     title: 'Longest outages',

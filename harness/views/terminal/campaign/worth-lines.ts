@@ -1,5 +1,6 @@
 /** Says what a campaign without findings has put the system through. */
 import { describeOutcomes } from '../../../../checkers/run/outages/downtime.ts';
+import { shownNameOfFault } from '../../../../history/fault-traits.ts';
 import { formatOutageLength } from '../../../../checkers/run/outages/report.ts';
 import type { StepExposure } from '../../../campaign/report/history/steps.ts';
 import type { CampaignReport } from '../../../campaign/report/report.ts';
@@ -38,7 +39,7 @@ export function outageLines({
 >): readonly string[] {
   const outages = (exposure?.outages ?? []).map(
     ({ fault, ms, seed }, at) =>
-      `${fault} ${formatOutageLength(ms)}${at === 0 && seed !== undefined ? ` (seed ${seed})` : ''}`,
+      `${shownNameOfFault(fault)} ${formatOutageLength(ms)}${at === 0 && seed !== undefined ? ` (seed ${seed})` : ''}`,
   );
   return [
     ...(exposure?.procedures ?? []).map(describeOutcomes).map(printableLine),

@@ -1,6 +1,14 @@
 /** Finds the runs under a directory and reads a summary of each verdict. */
 import { isRunHistory } from '../../../../history/long.ts';
-import { lstatSync, readdirSync, readFileSync, realpathSync, statSync, type Dirent } from 'node:fs';
+import {
+  existsSync,
+  lstatSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  statSync,
+  type Dirent,
+} from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { z } from 'zod';
 import { campaignFolderAt } from '../../../campaign/folder/find-campaigns.ts';
@@ -14,6 +22,8 @@ import { COMMAND_FILE, isSeedFolder, isShrunkFolder } from '../../../store/seed-
 
 /** The maximum search depth. Runs are normally at `<out>/<plan>/<run>`, and seeds of a nested Go package deeper. */
 const MAX_DEPTH = 8;
+
+export const MISSING_HISTORY = 'history.jsonl is missing';
 
 export interface RunLocation {
   /** The absolute path. */
@@ -88,7 +98,8 @@ function locationsOf(root: string, folders: readonly string[]): readonly RunLoca
 
 export function readRunState({ path }: RunLocation): RunState {
   if (isSeedFolder(path)) return readSeedState(path);
-  const { verdict } = new RunFolder(path);
+  const { verdict, history } = new RunFolder(path);
+  if (!existsSync(history)) return { problem: MISSING_HISTORY };
   const unsafe = unsafeFileReason(path, verdict);
   if (unsafe !== undefined) return { problem: `verdict.json ${unsafe}` };
   let text: string;
@@ -135,8 +146,9 @@ function findRunFolders(folder: string, depth: number): readonly string[] {
   } catch {
     return [];
   }
-  if (depth > 0 && entries.some((entry) => isRunHistory(entry.name) && entry.isFile())) return [folder];
-  if (depth > 0 && entries.some((entry) => entry.name === COMMAND_FILE && entry.isFile())) return [folder];
+  const marksRun = ({ name }: Dirent): boolean =>
+    isRunHistory(name) || name === COMMAND_FILE || name === 'verdict.json';
+  if (depth > 0 && entries.some((entry) => marksRun(entry) && entry.isFile())) return [folder];
   if (depth === MAX_DEPTH) return [];
   return entries
     .filter(

@@ -43,7 +43,7 @@ function buildFaultWindows(faults: readonly Fault[]): readonly FaultWindow[] {
     name: fault.name,
     about: `${fault.description ?? describeTargets(fault)}${fault.procedure ? ` (step of ${fault.procedure.description})` : ''}`,
     requested: fault.from,
-    from: displayedStartTime(fault),
+    from: fault.name === 'do' ? fault.from : displayedStartTime(fault),
     until:
       fault.endTime ??
       (wasActive(fault) || fault.outcome === 'starting' ? Infinity : displayedStartTime(fault)),
@@ -56,6 +56,20 @@ function buildFaultWindows(faults: readonly Fault[]): readonly FaultWindow[] {
 /** Returns the faults that were active at `time`, in ns. */
 export function windowsAt(windows: readonly FaultWindow[], time: number): readonly FaultWindow[] {
   return windows.filter(({ wasOn, from, until }) => wasOn && from <= time && time <= until);
+}
+
+/** Returns a test of whether any of the faults was active at a time, for many times. */
+export function createActivityTest(windows: readonly FaultWindow[]): (time: number) => boolean {
+  const sorted = windows.filter(({ wasOn }) => wasOn).sort((a, b) => a.from - b.from);
+  let latest = -Infinity;
+  const latestEnds = sorted.map(({ until }) => (latest = Math.max(latest, until)));
+  // Ops come in the order of time, so the position moves by little.
+  let started = 0;
+  return (time) => {
+    while (started > 0 && sorted[started - 1]!.from > time) started--;
+    while (started < sorted.length && sorted[started]!.from <= time) started++;
+    return started > 0 && time <= latestEnds[started - 1]!;
+  };
 }
 
 /** Returns the faults whose start was in progress at `time`, in ns. */

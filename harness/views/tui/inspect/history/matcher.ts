@@ -3,7 +3,7 @@ import type { Op, ProcessId } from '../../../../../history/op.ts';
 import { findClosestWord } from '../../../../../platform/text/nearest.ts';
 import type { FilterField, Filter, FilterProblem, FilterTerm } from './filter.ts';
 import type { Row } from './rows.ts';
-import { windowsAt, type FaultWindow } from '../windows.ts';
+import { createActivityTest, type FaultWindow } from '../windows.ts';
 import { wildcardSource } from '../../../../../history/wildcard.ts';
 
 /** Rows must be passed in order, because a completion without a key inherits the key of its invocation. */
@@ -66,8 +66,8 @@ export class Matcher {
       };
     }
     if (field === 'fault') {
-      const isMeant = createFaultPredicate(patterns);
-      return ({ time }) => isMeant(windowsAt(windows, time));
+      const tests = patterns.map((pattern) => createFaultTest(pattern, windows));
+      return ({ time }) => tests.some((isMeant) => isMeant(time));
     }
     const tests = patterns.map(compileWildcardPattern);
     return (op) => {
@@ -118,18 +118,15 @@ export function unknownFaultProblem(
   return undefined;
 }
 
-function createFaultPredicate(
-  patterns: readonly string[],
-): (faultWindows: readonly FaultWindow[]) => boolean {
-  const tests = patterns.map((pattern): ((faultWindows: readonly FaultWindow[]) => boolean) => {
-    if (pattern === 'any') return (on) => on.length > 0;
-    if (pattern === 'none') return (on) => on.length === 0;
-    const number = /^#(\d+)$/.exec(pattern)?.[1];
-    if (number !== undefined) return (on) => on.some((window) => window.number === Number(number));
-    const isName = compileWildcardPattern(pattern);
-    return (on) => on.some(({ name }) => isName(name));
-  });
-  return (on) => tests.some((test) => test(on));
+function createFaultTest(pattern: string, windows: readonly FaultWindow[]): (time: number) => boolean {
+  const number = /^#(\d+)$/.exec(pattern)?.[1];
+  const isName = compileWildcardPattern(pattern === 'any' || pattern === 'none' ? '*' : pattern);
+  const isActive = createActivityTest(
+    windows.filter((window) =>
+      number === undefined ? isName(window.name) : window.number === Number(number),
+    ),
+  );
+  return pattern === 'none' ? (time) => !isActive(time) : isActive;
 }
 
 /** Compiles a pattern in which `*` is a wildcard. */
