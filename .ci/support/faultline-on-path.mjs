@@ -14,7 +14,10 @@ export function faultlineOnPath(folder) {
   mkdirSync(join(folder, 'node_modules'));
   symlinkSync(fileURLToPath(new URL('../..', import.meta.url)), join(folder, 'node_modules/faultline'));
   // The guides tell their readers to install it.
-  symlinkSync(fileURLToPath(new URL('../../node_modules/pg', import.meta.url)), join(folder, 'node_modules/pg'));
+  symlinkSync(
+    fileURLToPath(new URL('../../node_modules/pg', import.meta.url)),
+    join(folder, 'node_modules/pg'),
+  );
 
   // Unset `CI`, which shortens the output, and `FORCE_COLOR`, which colors it. The documentation shows neither.
   const { CI: _, FORCE_COLOR: __, ...inherited } = process.env;

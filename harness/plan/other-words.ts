@@ -2,11 +2,14 @@
 import { inBackticks, lookup, type Path } from './fields/diagnostic.ts';
 
 const OUTAGE = 'to limit the time without service, write `require: { outage: 10s }`';
-const HEAL = 'a fault needs no entry that ends it: give the fault itself a `for`, after which the node or link returns';
-const RESTART = 'a node starts again after the `for` of a `crash` or a `shutdown`, as in `{ fault: crash, for: 1s }`';
+const HEAL =
+  'a fault needs no entry that ends it: give the fault itself a `for`, after which the node or link returns';
+const RESTART =
+  'a node starts again after the `for` of a `crash` or a `shutdown`, as in `{ fault: crash, for: 1s }`';
 const SEEDS = 'the number of runs is an option: `faultline explore --seeds N`';
 const DATA = 'each node has a data folder, `{data}`; `files` adds files to it';
-const LINKS = '`among` limits a fault of the network to some nodes; `schedule` can name its links, as in `links: [leader-followers]`';
+const LINKS =
+  '`among` limits a fault of the network to some nodes; `schedule` can name its links, as in `links: [leader-followers]`';
 
 /** By place, what a word means: our word for it, or else a sentence. The places `fault` and `checks` have values, the others fields. */
 const OTHER_WORDS: { readonly [place: string]: { readonly [word: string]: string } } = {

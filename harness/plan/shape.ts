@@ -138,7 +138,10 @@ function notOneOfError(path: Path, value: unknown, words: readonly string[]): Di
   if (typeof value !== 'string') return wrongValue(path, value, formatAlternatives(words));
   const field = String(path.findLast((step) => typeof step === 'string'));
   const hint = hintForOtherWord(field, value);
-  return { ...unknownNameDiagnostic(path, VALUE_NOUNS_BY_FIELD[field] ?? field, value, words), ...(hint && { hint }) };
+  return {
+    ...unknownNameDiagnostic(path, VALUE_NOUNS_BY_FIELD[field] ?? field, value, words),
+    ...(hint && { hint }),
+  };
 }
 
 function invalidValueHint(path: Path, value: unknown): string | undefined {

@@ -105,7 +105,8 @@ export class WasteTracker {
 
   /** Returns whether `one` is much more likely than `other` to repeat some reason. */
   isRiskier(one: Candidate, other: Candidate): boolean {
-    const [traits, otherTraits] = [candidateTraits(one), candidateTraits(other)];
+    const traits = candidateTraits(one);
+    const otherTraits = candidateTraits(other);
     return this.#seedsByReason
       .values()
       .some(

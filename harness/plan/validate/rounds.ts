@@ -4,7 +4,8 @@ import { checkBurst } from './burst.ts';
 
 /** Returns the raw time in which an entry of `nemesis` must start. */
 export function timeOfEntry(data: unknown, entry: unknown): unknown {
-  const [rounds, round] = [ownProperty(data, 'rounds'), ownProperty(entry, 'round')];
+  const rounds = ownProperty(data, 'rounds');
+  const round = ownProperty(entry, 'round');
   return ownProperty((Array.isArray(rounds) && rounds[Number(round) - 1]) || data, 'time');
 }
 

@@ -50,7 +50,8 @@ export class ServingNodes {
 
     const turns = this.#turns.get(f) ?? [];
     if (this.#isDisturbed || turns.at(-1) === node) return;
-    if (turns.includes(node)) for (const peer of turns.slice(turns.indexOf(node))) this.#servedBeside.add(peer);
+    if (turns.includes(node))
+      for (const peer of turns.slice(turns.indexOf(node))) this.#servedBeside.add(peer);
     this.#turns.set(f, [...turns.filter((other) => other !== node), node]);
   }
 
