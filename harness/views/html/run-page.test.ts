@@ -175,6 +175,7 @@ describe.runIf(hasBrowser)("a run's page", () => {
   test('Reset brings the failing operation back into sight', async () => {
     const page = await open();
     for (let count = 0; count < 4; count++) await page.click('#zoom-in');
+    await page.evaluate('timeline.scrollTo(0, 0)');
     const failing = async () => (await page.locator('#timeline .blocked .body').boundingBox())!.x;
     expect(await failing()).toBeGreaterThan(page.viewportSize()!.width);
     await page.click('#timeline-reset');
@@ -204,13 +205,13 @@ describe.runIf(hasBrowser)("a run's page", () => {
     await page.locator('#operations').press('Home');
     expect(await bars.count()).toBe(initial);
     await page.locator('#operations').press('+');
-    expect(await page.locator('#operations .involved').count()).toBe(0);
-    const [sourcePosition, targetPosition] = [900, 400].map((x) => ({ x, y: 100 }));
+    expect(await page.locator('#operations .involved').count()).toBe(1);
+    const [sourcePosition, targetPosition] = [400, 700].map((x) => ({ x, y: 100 }));
     await page.dragAndDrop('#operations', '#operations', {
       sourcePosition: sourcePosition!,
       targetPosition: targetPosition!,
     });
-    expect(await page.locator('#operations .involved').count()).toBe(1);
+    expect(await page.locator('#operations .involved').count()).toBe(0);
   });
 
   test('the run page shows the logs of all nodes during a selected operation, within the window', async () => {
