@@ -1,6 +1,5 @@
 /** What a host of programs offers to procedures, beyond faults and actions. */
 import type { NodeId } from '../../systems/contract.ts';
-import type { Endpoint } from '../host.ts';
 
 export interface Operator {
   /** Until the returned function is called, an orderly exit of the node's server is a stop, and no crash. */
@@ -40,8 +39,8 @@ export interface ScriptTools {
   readonly signal: AbortSignal;
   readonly step: (step: ScriptStep, work: () => Promise<ScriptEnd>) => Promise<ScriptEnd>;
   readonly setRunning: (node: NodeId, isRunning: boolean) => Promise<void>;
-  /** Resolves with false if the link is still cut after `timeout` ms. */
-  readonly awaitLink: (from: Endpoint, to: NodeId, timeout: number) => Promise<boolean>;
+  /** Resolves with false if the link is still cut after `timeout` ms. `from` may be `CLIENTS`. */
+  readonly awaitLink: (from: NodeId, to: NodeId, timeout: number) => Promise<boolean>;
   readonly print: (line: string) => void;
   /** Ends the script for something that it cannot do here, which `|| true` must not hide. */
   readonly fail: (predicate: string, line: string) => void;

@@ -3,19 +3,9 @@
  * run until the first write that succeeds after it. Unlike an outage, it includes the time for which the procedure keeps nodes away.
  */
 import { plural } from '../../../history/wording.ts';
-import type { Fault } from '../faults.ts';
 import { hasCompleted, refusalOf } from '../procedures.ts';
-import type { MeasuredOutage } from './meter.ts';
+import type { MeasuredRun } from './meter.ts';
 import { formatOutageLength } from './report.ts';
-
-export interface MeasuredRun {
-  readonly run: Fault;
-  /** Its `ms` leaves out the time of faults that the system need not tolerate. */
-  readonly downtime: MeasuredOutage | undefined;
-  readonly msWithFaults: number;
-  /** Whether writes were tried after the run, and none succeeded. */
-  readonly isUnserved: boolean;
-}
 
 /** The runs of one procedure, in one history or in a campaign. Times are in ms. */
 export type ProcedureOutcomes = {

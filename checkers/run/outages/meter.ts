@@ -8,7 +8,6 @@ import { CAS_MISMATCH_ERROR, isClientOp, NOT_AWAITED, type Op } from '../../../h
 import { isWriteOp } from '../reads.ts';
 import type { Fault } from '../faults.ts';
 import { isProcedure } from '../procedures.ts';
-import type { MeasuredRun } from './downtime.ts';
 import { Epochs, type LeftOutReason } from './epochs.ts';
 import { HealthLog, type Period } from './health.ts';
 import { KeyWaits } from './keys.ts';
@@ -32,6 +31,16 @@ export type MeasuredOutage = {
   /** Set if all its writes went to faulty nodes: the most ms for which one of them waited. */
   readonly waitAtFaultyNode?: number;
 };
+
+/** One run of a procedure. */
+export interface MeasuredRun {
+  readonly run: Fault;
+  /** Its `ms` leaves out the time of faults that the system need not tolerate. */
+  readonly downtime: MeasuredOutage | undefined;
+  readonly msWithFaults: number;
+  /** Whether writes were tried after the run, and none succeeded. */
+  readonly isUnserved: boolean;
+}
 
 export interface Measurement {
   /** The longest outage between each two successes, in the order of time. */
