@@ -93,6 +93,8 @@ export class NonVacuityChecker implements Checker {
   #okOps = 0;
   #okFinalReads = 0;
   #endedEarly: number | undefined;
+  /** Why rounds were left out. */
+  readonly #skippedRounds: OwnCaveat[] = [];
   #hasOverrun = false;
   #isCutOff = false;
   #hasGivenUp = false;
@@ -142,6 +144,12 @@ export class NonVacuityChecker implements Checker {
       this.#faults.push(op);
       this.#diagnosis.push(op);
       if (op.process === 'runner' && op.f === 'ended-early') this.#endedEarly = op.time;
+      if (op.process === 'runner' && op.f === 'rounds.ended' && typeof op.value === 'string')
+        this.#skippedRounds.push({
+          stance: 'scope',
+          cause: 'diagnosis',
+          reason: `the later rounds were left out, because ${op.value}`,
+        });
       if (op.process === 'runner' && op.f === 'step-limit') this.#hasOverrun = true;
       if (op.process === 'runner' && op.f === 'final-write')
         this.#hasFinalWrite = getOwnProperty(op.value, 'outcome') === 'ok';
@@ -225,6 +233,7 @@ export class NonVacuityChecker implements Checker {
       ...diagnosis.map((reason): OwnCaveat => ({ stance: 'scope', cause: 'diagnosis', reason })),
       ...(hasFailedAlways ? [] : this.#caveatOfException()),
       ...faults.caveats,
+      ...this.#skippedRounds,
       ...failed
         .filter(
           (f) => !untested.includes(f) && (counted.includes(f) || (lacks.length === 0 && isWorthNaming(f))),

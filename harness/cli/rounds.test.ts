@@ -5,18 +5,27 @@ import { smallStore } from './testing/small-store.ts';
 
 const { available } = await lockstepAvailability();
 
-/** A register that forgets its value in a restart. `POST /replica` changes its role, on disk only in mode `saved`. */
+/**
+ * A register that forgets its value in a restart. `POST /replica` changes its role, on disk only in mode `saved`. If the mode is a
+ * number, it keeps its value, but refuses requests for so many ms after a restart.
+ */
 const REGISTER = `
 import fs from 'node:fs';
 import { createServer } from 'node:http';
 const [ip, mode] = process.argv.slice(1);
 let role = fs.existsSync('replica') ? 'replica' : 'leader';
 let value = null;
+const refusesUntil = fs.existsSync('value') ? Date.now() + Number(mode) : 0;
+if (refusesUntil > 0) value = fs.readFileSync('value', 'utf8');
 createServer(({ method, url }, response) => {
-  if (url === '/replica') {
+  if (Date.now() < refusesUntil) response.statusCode = 503;
+  else if (url === '/replica') {
     role = 'replica';
     if (mode === 'saved') fs.writeFileSync('replica', '');
-  } else if (method === 'PUT') value = url.slice(1);
+  } else if (method === 'PUT') {
+    value = url.slice(1);
+    if (Number(mode) > 0) fs.writeFileSync('value', value);
+  }
   response.end(JSON.stringify(url === '/status' ? { role } : value));
 }).listen(8080, ip);`;
 
@@ -59,6 +68,26 @@ describe.runIf(available)('rounds', { tags: ['deep'] }, () => {
     expect(replayed.stdout, replayed.all).toMatch(/identical, byte for byte$/);
     const shrunk = await faultline('shrink', folder, '--jobs', '1', '--verbose');
     expect(shrunk.stdout, shrunk.all).toContain('only the failing round');
+  });
+
+  test.each([
+    ['500', 0],
+    ['5000', 1],
+  ])('an outage of %s ms after the faults of a round gives exit code %i', async (mode, exitCode) => {
+    const faultline = register({
+      mode,
+      system: { ready: { port: 8080 }, client: { ...CLIENT, put: { ...CLIENT.put, refused: 503 } } },
+      plan: {
+        seed: 1,
+        time: '500ms',
+        rounds: [{ time: '500ms' }],
+        nemesis: [{ fault: 'crash', after: '300ms', every: '9s', for: '100ms', round: 1 }],
+        workload: { name: 'kv', clients: 1, keys: 1, rate: '20/s', ops: { put: 1 } },
+        require: { outage: '2s' },
+      },
+    });
+    const { all, exitCode: actual } = await faultline('run', 'plan.yaml');
+    expect([actual, all.includes('availability  outage of')], all).toEqual([exitCode, exitCode === 1]);
   });
 
   const explore = (faultline: ReturnType<typeof smallStore>, seeds: number) =>

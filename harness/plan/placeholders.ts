@@ -18,6 +18,10 @@ export function checkPlaceholders(path: Path, value: unknown, knownNames: readon
       message: `unknown placeholder ${inBackticks(`{${word}}`)}`,
       expected: `one of ${knownNames.map((name) => `{${name}}`).join(', ')}, or {{${word}}} for literal braces`,
       ...didYouMean(word, knownNames),
+      ...(path.includes('env') &&
+        value.includes(`\${${word}}`) && {
+          hint: `a program inherits \`${word}\` from your shell, so leave it out here; on \`proxies\`, list it in \`inherit\``,
+        }),
       ...(path.includes('headers') &&
         value.includes(`\${${word}}`) && {
           hint: `headers do not read variables; set \`system.login: { token: '\${${word}}' }\`, with \`header\` unless it is a bearer token`,

@@ -149,6 +149,8 @@ function invalidValueHint(path: Path, value: unknown): string | undefined {
   if (field === 'expect' && value instanceof Object) return hintForOtherWord(field, Object.keys(value)[0]);
   if (typeof value === 'string' && /^\d[\d_, ]*$/.test(value))
     return `write ${value.replace(/\D/g, '')}, without quotes`;
+  if (typeof value === 'string' && field === 'client' && /\.[cm]?[jt]s$/.test(value))
+    return `write client: { module: ${value}, operations: [get, put] }`;
   if (typeof value === 'number' && field === 'name') return `write "${value}", in quotes`;
   if (typeof value === 'string' && (field === 'bugs' || field === 'checks'))
     return `write ${field}: [${value}]`;

@@ -158,12 +158,18 @@ export function judgeOutages(
       ({ fault, from, until }) =>
         fault !== undefined && hangsDisk(fault, limit) && from < longest.until && longest.from < until,
     );
+    // A forgotten connection stays silent after its partition has healed.
+    const hasForgotten = health.impairments.some(
+      ({ fault, from }) => getOwnProperty(fault?.parameters, 'mode') === 'forget' && from < longest.until,
+    );
     const summary = [
       `outage of ${describeOutage(longest)}${loss}: ${joinWithAnd(majority)} ${majority.length === 1 ? 'was' : 'were'} healthy, but no write ${key === undefined ? '' : 'of that key '}succeeded`,
       allowed,
       faultyCount > 1 &&
         excessIfTolerating(1) === undefined &&
         `${faultyCount} nodes were faulty, so set \`system.tolerates\` if the system tolerates fewer`,
+      hasForgotten &&
+        'if the system need not notice a silent connection so soon, list `explore.faults` without `forget`',
       hasHungDisk &&
         'if the system need not replace a node whose disk hangs, lower the `delay` of `disk`, or list `explore.faults` without `disk`',
     ]

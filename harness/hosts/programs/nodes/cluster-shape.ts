@@ -11,7 +11,7 @@ import type { Host } from '../../host.ts';
 
 const SHAPE_FILE = 'shape.txt';
 /** How long a cluster may take to elect its first leader, and to return to its shape, in ms. */
-const WAIT_MS = { leader: 5000, shape: 10_000 } as const;
+const WAIT_MS = { leader: 5000, shape: 30_000 } as const;
 const POLL_MS = 100;
 
 export interface Cluster {

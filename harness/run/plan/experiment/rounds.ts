@@ -33,11 +33,12 @@ export async function runRounds(experiment: Experiment): Promise<EarlierRounds> 
     const hasGivenUp = faultLog.faults
       .slice(firstFault)
       .some((fault) => isProcedure(fault) && fault.outcome === 'stopped' && !hasCompleted(fault));
-    const obstacle = signal.aborted
-      ? undefined
-      : hasGivenUp
-        ? 'a procedure gave up'
-        : await endRound(plan, phase);
+    const findObstacle = async (): Promise<string | undefined> => {
+      if (hasGivenUp) return 'a procedure gave up';
+      if (!(await experiment.awaitService())) return 'an outage exceeded the limit';
+      return signal.aborted ? undefined : endRound(plan, phase);
+    };
+    const obstacle = signal.aborted ? undefined : await findObstacle();
     if (obstacle !== undefined && !signal.aborted)
       history.record({ process: 'runner', type: 'info', f: 'rounds.ended', value: obstacle });
     if (obstacle !== undefined || signal.aborted) return { faults, mayContinue: false };

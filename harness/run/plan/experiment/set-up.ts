@@ -60,10 +60,22 @@ export interface Experiment extends Pick<ExperimentOptions, 'schedule' | 'liveCo
   firstSuccessMs(): number | undefined;
   /** Starts the load of a round, which is given as a plan of its own. Returns the time from which it counts. */
   beginRound(round: Plan, nth: number): number;
+  /**
+   * Keeps the load of a round running until writes succeed again, if the plan limits outages. The round's end only reads at first, so an
+   * outage that outlasted the round would go unmeasured. Resolves with false if an outage has exceeded the limit.
+   */
+  awaitService(): Promise<boolean>;
   /** Called when no further round follows. */
   endRounds(): void;
   tearDown(): Promise<void>;
 }
+
+interface OutageWatch extends Pick<Experiment, 'awaitService'> {
+  readonly push: ReturnType<typeof watchOutages>;
+}
+
+/** An outage that begins with a heal must have time to exceed the limit. */
+const LIMITS_PER_WAIT = 1.25;
 
 interface StatusPolls {
   readonly areRecorded: boolean;
@@ -87,7 +99,7 @@ export function setUp(plan: Plan, context: LoadContext, options: ExperimentOptio
   const record: Recorder['record'] = (entry) => {
     const op = stops.history.record(entry);
     servingNodes.push(op);
-    watch?.(op);
+    watch?.push(op);
     return op;
   };
   const stage = { ...context, history: { record } };
@@ -136,6 +148,7 @@ export function setUp(plan: Plan, context: LoadContext, options: ExperimentOptio
       clients.load.start(isLast ? undefined : clients.sourceOf(round));
       return begin;
     },
+    awaitService: async () => (await watch?.awaitService()) ?? true,
     endRounds: () => void (lastRoundStart ??= Infinity),
     async tearDown() {
       stops.close();
@@ -155,17 +168,36 @@ function startOutageWatch(
   stops: Stops,
   onLiveEvent: ((event: RunEvent) => void) | undefined,
   lastRoundStart: () => number | undefined,
-): ReturnType<typeof watchOutages> | undefined {
+): OutageWatch | undefined {
   const enoughAfter = timeline.isVirtual ? plan.enoughAfter : undefined;
-  if ((enoughAfter ?? onLiveEvent) === undefined) return undefined;
+  const roundLimit = plan.rounds && plan.require.outage;
+  if ((enoughAfter ?? roundLimit ?? onLiveEvent) === undefined) return undefined;
 
-  return watchOutages(plan, {
+  let served: AbortController | undefined;
+  let longest = 0;
+  const push = watchOutages(plan, {
     leaderRole: system.leaderRole,
-    onLengths: onLiveEvent && ((lengths) => onLiveEvent({ kind: 'outage', ...lengths, ms: timeline.now() })),
-    isLate: () => timeline.now() >= (lastRoundStart() ?? Infinity) + (enoughAfter ?? Infinity),
+    onLengths(lengths) {
+      longest = lengths.longest;
+      onLiveEvent?.({ kind: 'outage', ...lengths, ms: timeline.now() });
+    },
+    isLate: () =>
+      served !== undefined || timeline.now() >= (lastRoundStart() ?? Infinity) + (enoughAfter ?? Infinity),
     // The op that has shown enough is still being recorded.
-    onEnough: () => void (stops.hasEndedEarly() || timeline.setImmediate(stops.endEarly)),
+    onEnough: () =>
+      served ? served.abort() : void (stops.hasEndedEarly() || timeline.setImmediate(stops.endEarly)),
   });
+  return {
+    push,
+    async awaitService() {
+      if (roundLimit === undefined) return true;
+      served = new AbortController();
+      const signal = AbortSignal.any([stops.loadSignal, served.signal]);
+      await timeline.sleepUntil(timeline.now() + LIMITS_PER_WAIT * roundLimit, signal);
+      served = undefined;
+      return longest <= roundLimit;
+    },
+  };
 }
 
 /** `onLiveEvent` is present if a dashboard shows the statuses. */
