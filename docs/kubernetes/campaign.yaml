@@ -13,7 +13,7 @@ spec:
       restartPolicy: Never
       containers:
         - name: faultline
-          image: faultline:0.8.0
+          image: faultline:0.9.0
           # The number after `auto/` must equal `completions`, and `--jobs` should equal the CPU request.
           command:
             - sh

@@ -9,7 +9,7 @@ spec:
       restartPolicy: Never
       containers:
         - name: faultline
-          image: faultline:0.8.0
+          image: faultline:0.9.0
           command: [faultline, merge, /results/shards, --out, /results/campaign]
           volumeMounts: [{ name: results, mountPath: /results }]
       volumes:

@@ -51,7 +51,7 @@ spec:
       terminationGracePeriodSeconds: 60
       containers:
         - name: faultline
-          image: faultline:0.8.0
+          image: faultline:0.9.0
           command: [faultline, run, /plan/plan.yaml, --out, /results/runs]
           volumeMounts:
             - { name: plan, mountPath: /plan }

@@ -133,7 +133,8 @@ describe.runIf(hasBrowser)('pages', () => {
   });
 
   test('a cycle of transactions on registers is drawn', async () => {
-    const [first, second] = ['[:w :x 1] [:r :y 1]', '[:w :y 1] [:r :x 1]'];
+    const first = '[:w :x 1] [:r :y 1]';
+    const second = '[:w :y 1] [:r :x 1]';
     const calls: Call[] = [
       [0, 'invoke', first],
       [1, 'invoke', second],
