@@ -45,7 +45,8 @@ describe.runIf(available)('explore --moments', { tags: ['deep'] }, () => {
 
     expect(stdout, all).toContain('lost element');
     // The second run of the finding prepares a cluster too, but writes to a copy of the log.
-    expect(readFileSync(log, 'utf8')).toBe('setup 2029\nprepare\n');
+    // One more run starts from nothing, to see whether the finding needs the copy.
+    expect(readFileSync(log, 'utf8')).toBe('setup 2029\nprepare\nsetup 2030\nprepare\n');
     expect(readdirSync(out).filter((name) => name.startsWith('.'))).toEqual([]);
     const replayed = await faultline('replay', / replay (\S+)/.exec(stdout)![1]!, '--out', 'again');
     expect(replayed.stdout, replayed.all).toMatch(/identical, byte for byte$/);

@@ -4,7 +4,7 @@ ARG TOOLCHAIN=node:26
 
 FROM node:26 AS node
 # A node_modules that was installed on another system lacks this binary. Node.js finds /node_modules from every folder.
-RUN npm install --prefix /koffi "@koromix/koffi-linux-$(node -p process.arch)@3.5.1"
+RUN npm install --prefix /koffi "@koromix/koffi-linux-$(node -p process.arch)@3.6.0"
 
 FROM $TOOLCHAIN
 ARG PACKAGES=

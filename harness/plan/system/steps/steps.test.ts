@@ -95,7 +95,7 @@ test('the step that maps its statuses gives the result, and ends the operation i
     { do: 'DELETE /{receipt}', ok: 200 },
   ];
   expect(await invoke({ f: 'dequeue' }, steps, [200, '{"body":4,"receipt":"a/b"}'], [200, 'done'])).toEqual({
-    completion: { type: 'ok', value: 4 },
+    completion: { type: 'ok', value: 4, serverText: 'status 200: {"body":4,"receipt":"a/b"}' },
     requests: ['POST /receive', 'DELETE /a%2Fb'],
   });
   expect(await invoke({ f: 'dequeue' }, steps, [204])).toEqual({
@@ -117,7 +117,7 @@ test('a read with `next` returns all pages, or fails', async () => {
   const steps = [{ do: 'GET /?after={next}', ok: { 200: 'json.items' }, next: 'json.cursor' }];
   const first: Reply = [200, '{"items":[1],"cursor":"c"}'];
   expect(await invoke({ f: 'read' }, steps, first, [200, '{"items":[2]}'])).toEqual({
-    completion: { type: 'ok', value: [1, 2] },
+    completion: { type: 'ok', value: [1, 2], serverText: 'status 200: {"items":[2]}' },
     requests: ['GET /?after=', 'GET /?after=c'],
   });
   expect((await invoke({ f: 'read' }, steps, first, [500])).completion.type).toBe('fail');
