@@ -20,6 +20,8 @@ export interface Output {
   block(text: string): void;
   /** Prints another program's output. Tabs are kept, and commands are not rewritten. */
   printProgramOutput(text: string): void;
+  /** Writes the output of the user's own command without escaping it. Not for terminals. */
+  printBytes(bytes: Uint8Array): void;
   /** Prints help text. Unlike the other methods, it never rewrites `faultline` to `npx faultline` or similar. */
   help(text: string): void;
   /** Prints JSON. Escaping does not change the parsed value. */
@@ -98,6 +100,7 @@ export function createStreamOutput(stream: WritableLike): Output {
     lines: (texts) => write(texts.map(formatLineForDisplay)),
     block: (text) => write(text.replace(/\n$/, '').split('\n').map(formatLineForDisplay)),
     printProgramOutput: (text) => write([printableProgramOutput(text.replace(/\n$/, ''))]),
+    printBytes: (bytes) => void stream.write(bytes),
     help: (text) => write(text.replace(/\n$/, '').split('\n').map(styledLine)),
     json: (value) => write([printableJson(JSON.stringify(value, null, 2))]),
     jsonLines: (values) => write(values.map((value) => printableJson(JSON.stringify(value)))),

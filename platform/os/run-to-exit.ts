@@ -19,6 +19,8 @@ export interface CommandExit {
 
 type RunOptions = Pick<Options, 'cwd' | 'env' | 'extendEnv' | 'detached' | 'timeout'> & {
   readonly input?: string | undefined;
+  /** Gives every byte of the output, in Base64. Otherwise it is text without its last line break. */
+  readonly keepsBytes?: boolean;
   readonly onSpawn?: (child: Pick<ChildProcess, 'pid' | 'killed' | 'once'>) => void;
 };
 
@@ -26,7 +28,7 @@ type RunOptions = Pick<Options, 'cwd' | 'env' | 'extendEnv' | 'detached' | 'time
 export async function runToExit(
   file: string,
   args: readonly string[],
-  { timeout, input, onSpawn, ...options }: RunOptions,
+  { timeout, input, keepsBytes, onSpawn, ...options }: RunOptions,
 ): Promise<CommandExit> {
   const child = execa(file, args, {
     ...options,
@@ -60,10 +62,8 @@ export async function runToExit(
   const { failed, exitCode, signal, code } = await Promise.race([child, exited]);
   clearTimeout(timer);
   isOver = true;
-  const [stdout = '', stderr = ''] = outputs.map((chunks) =>
-    Buffer.concat(chunks)
-      .toString()
-      .replace(/\r?\n$/, ''),
-  );
+  const [stdout = '', stderr = ''] = outputs
+    .map((chunks) => Buffer.concat(chunks))
+    .map((bytes) => (keepsBytes ? bytes.toString('base64') : bytes.toString().replace(/\r?\n$/, '')));
   return { failed, timedOut, stdout, stderr, exitCode, signal, code };
 }

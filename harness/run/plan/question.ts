@@ -42,6 +42,7 @@ export interface Question {
 export interface Answer {
   /** When the command started, in ms. */
   readonly at: number;
+  /** Both are in Base64. */
   readonly stdout: string;
   readonly stderr: string;
   /** As a shell reports it. */
@@ -110,6 +111,7 @@ async function runCommand(
     env: { ...sandboxEnvironment(), ...env },
     extendEnv: false,
     detached: true,
+    keepsBytes: true,
     timeout: QUESTION_TIMEOUT_MS,
     ...(cwd !== undefined && { cwd }),
     onSpawn({ pid }) {

@@ -1,10 +1,12 @@
 /** @module-tag deep */
+import { execaNode } from 'execa';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
+import { packagePath } from '../../../../platform/node/built.ts';
 import { temporaryFolder } from '../../../../testing/temporary-folder.ts';
 import { lockstepAvailability } from '../../../hosts/programs/lockstep/support.ts';
-import { writeForgetfulStore } from '../../testing/forgetful-store.ts';
+import { STORE_PASSWORD, writeForgetfulStore } from '../../testing/forgetful-store.ts';
 import { faultlineIn } from '../../testing/in-process.ts';
 
 const folder = temporaryFolder('faultline-ask-');
@@ -27,6 +29,16 @@ describe.runIf((await lockstepAvailability()).available)('debug --run', () => {
       stderr: 'note',
     });
     expect(history()).toBe(before);
+  });
+
+  test('gives a pipe the bytes of the command, but no secret', async () => {
+    const command = String.raw`printf 'a\r\n\033\377'; printf '%s\r\n' ${STORE_PASSWORD} >&2`;
+    const { stdout, stderr } = await execaNode(
+      packagePath('dist/harness/cli/main.js'),
+      ['debug', '--at', '800ms', '--run', command],
+      { cwd: folder, encoding: 'latin1', stripFinalNewline: false },
+    );
+    expect([stdout, stderr]).toEqual(['a\r\n\x1b\xff', '***\r\n']);
   });
 
   test('neither starts nor ends a fault while the command runs', async () => {

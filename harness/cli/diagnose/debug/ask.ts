@@ -5,11 +5,11 @@ import { resolveTime, type StopPointOptions } from '../../../diagnose/debug/stop
 import { untilExact } from '../../../diagnose/recording/recording.ts';
 import { hosts } from '../../../hosts/registry.ts';
 import { QUESTION_TIMEOUT_MS } from '../../../run/plan/question.ts';
-import { secretsOf } from '../../../secrets/secrets.ts';
+import { secretsOf, type Secrets } from '../../../secrets/secrets.ts';
 import { recordedBuildLines } from '../../../views/terminal/change-lines.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { interruptibly } from '../../interruption.ts';
-import { stderr, stdout } from '../../output.ts';
+import { stderr, stdout, type Output } from '../../output.ts';
 import { withRecording, type RecordingOptions } from '../with-recording.ts';
 
 /** A timer may fire this many ms late. */
@@ -50,8 +50,8 @@ export async function ask(
       if (answer.at > question.at + PRECISION_MS)
         stderr.line(`The nodes were still starting, so the command ran at ${formatRunTime(answer.at)}.`);
       else if (options.at === undefined) stderr.line(`The command ran at ${formatRunTime(answer.at)}.`);
-      if (answer.stdout !== '') stdout.printProgramOutput(secrets.hide(answer.stdout));
-      if (answer.stderr !== '') stderr.printProgramOutput(secrets.hide(answer.stderr));
+      relay(answer.stdout, stdout, secrets);
+      relay(answer.stderr, stderr, secrets);
       if (answer.timedOut)
         stderr.line(`The command was killed after ${formatMilliseconds(QUESTION_TIMEOUT_MS)}.`);
       if (isExact) commandCode = answer.code;
@@ -63,4 +63,14 @@ export async function ask(
     });
   });
   return commandCode ?? ownCode;
+}
+
+/** A file or a pipe gets the command's own bytes, unless they contain a secret. */
+function relay(base64: string, output: Output, secrets: Secrets): void {
+  if (base64 === '') return;
+  const bytes = Buffer.from(base64, 'base64');
+  const text = bytes.toString();
+  const shown = secrets.hide(text);
+  if (output.isTerminal) output.printProgramOutput(shown.replaceAll('\r\n', '\n'));
+  else output.printBytes(shown === text ? bytes : Buffer.from(shown));
 }
