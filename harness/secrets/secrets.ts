@@ -74,6 +74,12 @@ export class Secrets {
     this.#addAll(inSettings(value, 'password').map((secret) => [name, secret]));
   }
 
+  /** Adds the credentials that are written in a text, such as a script. */
+  addWrittenIn(text: string): void {
+    this.#addPlain(findPlainPasswords({}, { file: text }));
+    this.#addAll(inSettings(text).map((secret) => ['file', secret]));
+  }
+
   #addPlain(passwords: readonly Variable[]): void {
     for (const [name, password] of passwords) {
       if (this.#labelByForm.has(password)) continue;

@@ -57,6 +57,11 @@ function readInputs(folder: string): readonly Input[] {
 
 export const inputPathsOf = (folder: string): readonly string[] => readInputs(folder).map(({ path }) => path);
 
+export const hasInputChanged = (folder: string, file: string): boolean =>
+  inputsOnDisk(folder).some(
+    ({ path, sha256 }) => realPathOf(path) === realPathOf(file) && hashOfFile(path) !== sha256,
+  );
+
 const restoredOriginals = (folder: string): readonly string[] =>
   readOriginalFiles(folder).flatMap(({ path, file }) => (file?.sha256 && !findBlob(file.sha256) ? [] : path));
 

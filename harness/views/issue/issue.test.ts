@@ -52,7 +52,35 @@ test.runIf(hasLockstep).for([
       all: true,
       env: { TMPDIR: folder },
     });
-    expect(all).toMatch(/put k1 .*\na \[HTTP 200\][^]*WRONG RESULT\nNoSuchKey \[HTTP 404\]/);
+    expect(all).toMatch(
+      /put k1 .*\na \[HTTP 200\][^]*recorded run\nThe answer this time:\nNoSuchKey \[HTTP 404\]/,
+    );
+  },
+);
+
+test.runIf(hasLockstep && canRunScript)(
+  "a report quotes an operator's script, without its passwords",
+  async () => {
+    const folder = newFolder('operator');
+    writeForgetfulStore(folder, 'crash');
+    const plan = JSON.parse(readFileSync(join(folder, 'plan.yaml'), 'utf8')) as object;
+    const schedule = [{ at: '1s', fault: 'procedure', module: './bounce.sh', args: ['n1', 'a b'] }];
+    writeFileSync(join(folder, 'plan.yaml'), JSON.stringify({ ...plan, schedule }));
+    const script =
+      '#!/bin/bash\nexport PGPASSWORD=Xk29-hush-hush\nssh "$1" systemctl restart store\n# redis-cli -h n1 -a one; mysql -uroot -ptwo; curl -su me:three; redis-cli -a $KEY\n';
+    writeFileSync(join(folder, 'bounce.sh'), script, { mode: 0o755 });
+    const run = await faultlineIn(folder, 'run', 'plan.yaml');
+    expect(run.exitCode, run.stdout + run.stderr).toBe(1);
+
+    const text = await issueIn(folder);
+    expect(text).toContain(script.replaceAll(/Xk29-hush-hush|one|two|three/g, '***'));
+    expect(text.match(/BY HAND: .*/g)).toEqual(["BY HAND: run ./bounce.sh n1 'a b'"]);
+    expect(text).toContain('# bounce.sh runs: ssh "$1" systemctl restart store');
+
+    writeFileSync(join(folder, 'bounce.sh'), '#!/bin/bash\n\necho other\n');
+    const later = await issueIn(folder);
+    expect(later).toContain('edited since the run');
+    expect(later).not.toContain('runs: echo other');
   },
 );
 

@@ -38,6 +38,7 @@ import { verdictOf } from '../report/run-report.ts';
 import { createAnswerLines } from '../terminal/why-lines.ts';
 import { courseOf, type Course } from './course.ts';
 import { bullets, codeBlock, prose, section } from './markdown.ts';
+import { operatorScriptsOf, scriptParagraphs } from './operator-scripts.ts';
 import { describeFault, describeOperation, RACE_FILE, ScriptWriter, type Script } from './script.ts';
 
 const MAX_LOG_LINES = 12;
@@ -234,12 +235,14 @@ async function stepParagraphs(
   const statementsFile = findStatementsFile(run.history);
   const indexes = new Set(course.operations.map(({ invocation }) => invocation.index));
   const programs = recordedPrograms(verdict);
+  const operatorScripts = operatorScriptsOf(run.path, plan, course.faults, secrets);
   const script = await new ScriptWriter({
     plan,
     system,
     version: programs[0]?.version,
     secrets,
     course,
+    operatorScripts,
     statements:
       statementsFile === undefined ? [] : await readStatements(statementsFile, (index) => indexes.has(index)),
     ownScript: raceScript !== undefined ? 'race' : sqlScript !== undefined ? 'sql' : undefined,
@@ -262,6 +265,7 @@ async function stepParagraphs(
           ),
           sqlScript === undefined && omission,
         ]),
+    ...operatorScripts.flatMap(scriptParagraphs),
     ...(raceScript === undefined
       ? []
       : [
@@ -295,7 +299,7 @@ function instructionsFor({ startsServers, neededFiles, variables, manualSteps, l
       neededFiles.length > 0 && `Run it in the project's folder, which has ${code(neededFiles)}.`,
       variables.length > 0 &&
         `Credentials are left out: it takes ${code(variables)} from the environment${startsServers ? ', and makes up the passwords that are not set' : ''}.`,
-      manualSteps > 0 && `No command is known for ${plural(manualSteps, 'step')}, marked BY HAND.`,
+      manualSteps > 0 && `It leaves ${plural(manualSteps, 'step')} to you, marked BY HAND.`,
     ]
       .filter(Boolean)
       .join(' '),

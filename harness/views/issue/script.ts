@@ -21,6 +21,7 @@ import { operationText } from '../report/excerpt.ts';
 import { Cluster } from './cluster.ts';
 import { nodeOf, type Course, type Operation } from './course.ts';
 import { faultCommands, losesPower, lostData, targetsOf } from './faults.ts';
+import { scriptNameOf, sourceOfStep, type OperatorScript } from './operator-scripts.ts';
 import { CURL_OPTIONS, Requests, retried } from './requests.ts';
 
 /** A command takes about this long, so shorter pauses are left out. In ns. */
@@ -34,6 +35,7 @@ export interface ScriptSources {
   readonly version: string | undefined;
   readonly secrets: Secrets;
   readonly course: Course;
+  readonly operatorScripts: readonly OperatorScript[];
   readonly statements: readonly OpStatements[];
   /** Set if a script of the run shows the finding, once the servers run. */
   readonly ownScript: 'race' | 'sql' | undefined;
@@ -281,7 +283,7 @@ export class ScriptWriter {
     const { invocation, completion = invocation } = operation;
     const node = nodeOf(operation) ?? this.#clientNode;
     const sent = this.#sources.statements.find(({ op }) => op === invocation.index);
-    const mark = operation === this.#sources.course.proof[0] ? '   <-- THE WRONG RESULT' : '';
+    const isWrong = operation === this.#sources.course.proof[0];
     const lines = this.#orByHand('send this request', () => {
       if (!planTopology(this.#sources.plan).nodes.includes(node)) throw new UnsupportedInScript();
       return sent === undefined
@@ -289,13 +291,13 @@ export class ScriptWriter {
         : [this.#requests.sql([...sent.session, ...sent.statements.map(({ text }) => text)], node)];
     });
     const title = this.#say(
-      `${formatNsAsSeconds(invocation.time)}, op ${invocation.index}: ${describeOperation(operation)}${mark}`,
+      `${formatNsAsSeconds(invocation.time)}, op ${invocation.index}: ${describeOperation(operation)}${isWrong ? '   <-- wrong in the recorded run' : ''}`,
     );
     return {
       from: invocation.time,
       until: completion.time,
       index: invocation.index,
-      lines: [title, ...lines],
+      lines: [title, ...(isWrong ? ["echo 'The answer this time:'"] : []), ...lines],
     };
   }
 
@@ -316,6 +318,9 @@ export class ScriptWriter {
     ].join('; ');
     const said = this.#say(`${formatNsAsSeconds(start)}: ${title}`);
     if (name === 'do') return [step(start, index, [said, ...this.#actionLines(fault)])];
+
+    const script = this.#scriptNamed(name === 'procedure' ? fault.description : undefined);
+    if (script) return [step(fault.from, index, [said, ...this.#byHand(`run ${script.invocation}`)])];
 
     const commands = this.#cluster && faultCommands(fault, this.#cluster);
     const first = step(fault.from, index, [
@@ -359,7 +364,17 @@ export class ScriptWriter {
     return Math.min(...starts.filter((start) => start > time));
   }
 
+  #scriptNamed(name: string | undefined): OperatorScript | undefined {
+    return this.#sources.operatorScripts.find((one) => one.name === name);
+  }
+
   #actionLines(fault: Fault): readonly string[] {
+    const script = this.#scriptNamed(scriptNameOf(fault));
+    if (script) {
+      const source = sourceOfStep(fault, script) ?? describeFault(fault);
+      return [`: # ${script.name} runs: ${printableLine(this.#sources.secrets.hide(source))}`];
+    }
+
     const { system } = this.#sources;
     const name = fault.description?.split(' ', 1)[0] ?? '';
     const steps = Object.entries(this.#fields?.actions ?? {}).find(([one]) => one === name)?.[1];
