@@ -8,19 +8,32 @@ import { parseOps } from '../../../checkers/testing/ops.ts';
 import { folderWith } from '../../run/runners/testing/project.ts';
 
 /** Observes a run whose only fault was injected during start-up, and so is missing from its schedule. */
-function restartOf(f: string, value: object) {
+function restartOf(f: string, value: object, ...events: readonly string[]) {
   const folder = mkdtempSync(join(tmpdir(), 'faultline-observed-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   mkdirSync(join(folder, 'nodes'));
   const history = [
     { index: 0, time: 0, process: 'nemesis-0', type: 'invoke', f },
     { index: 1, time: 1, process: 'nemesis-0', type: 'ok', f, value },
+    ...events.map((event, at) => ({
+      index: 2 + at,
+      time: 2,
+      process: 'host',
+      type: 'info',
+      f: event,
+      node: 'n1',
+    })),
   ];
   return observeRun(folder, { history, schedule: [] } as unknown as TrialRun, 1000).restart;
 }
 
 test('a power loss during start-up counts as a restart', () => {
   expect(restartOf('power-loss.start', { targets: ['n1'] })).toBe('power-loss');
+});
+
+test('a server that a procedure stops and starts counts as a restart', () => {
+  expect(restartOf('procedure.start', {}, 'node.stopped', 'node.restarted')).toBe('process');
+  expect(restartOf('procedure.start', {}, 'node.stopped')).toBe('none');
 });
 
 test('a partition or a skipped crash does not count as a restart', () => {

@@ -14,7 +14,12 @@ import { RunFolder } from '../../store/run-folder.ts';
 import { readOutputLines, readTimedLines } from '../../run/plan/trial/marks.ts';
 import type { ProgramTraces } from '../../run/plan/trial/traces.ts';
 import type { TrialRun } from '../../run/plan/trial/trial.ts';
-import { findDisruptions, harshestRestart, type RestartKind } from './history/disruptions.ts';
+import {
+  findDisruptions,
+  harshestRestart,
+  hasRestartByProcedure,
+  type RestartKind,
+} from './history/disruptions.ts';
 import { RoundCredits } from './round-credits.ts';
 import { findTakeovers } from './history/leaders.ts';
 import { findSituations, type Situations } from './history/situations.ts';
@@ -89,6 +94,7 @@ export function observeTraces(
 ): RunObservations {
   const samples = history.flatMap((op) => parseNodeSample(op) ?? []);
   const disruptions = findDisruptions(history);
+  const restart = harshestRestart(disruptions);
   const takeovers = findTakeovers(samples);
   return {
     features: [...extractLogTemplates(output), ...findRoleChanges(history).keys()],
@@ -98,7 +104,7 @@ export function observeTraces(
         schedule.flatMap(({ on, lane }) => (on && isFileMoment(on) && typeof lane === 'number' ? lane : [])),
       ),
     ],
-    restart: harshestRestart(disruptions),
+    restart: restart === 'none' && hasRestartByProcedure(history) ? 'process' : restart,
     firstDisruption: disruptions[0]?.from,
     sends: sends && mergeSendKinds(sends),
     situations: findSituations(history, samples, takeovers),

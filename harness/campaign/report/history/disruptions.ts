@@ -49,3 +49,13 @@ export function harshestRestart(disruptions: readonly Disruption[]): RestartKind
   if (disruptions.some(({ fault }) => fault === 'power-loss')) return 'power-loss';
   return disruptions.some(({ fault }) => FAULT_TRAITS[fault].ends !== 'no') ? 'process' : 'none';
 }
+
+/** A step that stops a server is an action, so it is not among the disruptions. */
+export function hasRestartByProcedure(history: readonly Op[]): boolean {
+  const stopped = new Set<Op['node']>();
+  for (const { f, node } of history) {
+    if (f === 'node.stopped') stopped.add(node);
+    else if (f === 'node.restarted' && stopped.has(node)) return true;
+  }
+  return false;
+}
