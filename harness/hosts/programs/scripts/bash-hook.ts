@@ -11,11 +11,15 @@ export const HOOK_FILE = `${STAND_IN_FOLDER}/hook.bash`;
 export const BASH_HOOK = String.raw`
 __faultline() {
   [[ #{BASH_SOURCE[1]-} != ${HOOK_FILE} ]] || return 0
-  local - __rest=$BASH_COMMAND __word __double __single
+  local - __rest=$BASH_COMMAND __word __double __single __frame=1 __line=$1
   set +eux
   [[ $__faultline_wrapped ]] && unset -f -- "$__faultline_wrapped"
   __faultline_wrapped=
-  [[ -f #{BASH_SOURCE[1]} ]] && export FAULTLINE_LINE=#{BASH_SOURCE[1]##*/}:$1
+  # A function has the line of its outermost call below main. The call by a trap has no line.
+  while [[ #{FUNCNAME[__frame]} != @(main|source) ]] && (( BASH_LINENO[__frame] > 1 )); do
+    __line=#{BASH_LINENO[__frame++]}
+  done
+  [[ -f #{BASH_SOURCE[__frame]} ]] && export FAULTLINE_LINE=#{BASH_SOURCE[__frame]##*/}:$__line
   shift
 
   while [[ $__rest ]]; do
@@ -27,8 +31,6 @@ __faultline() {
     [[ $__word == +([[:word:]])?(+)=* ]] || break
   done
   [[ $__word == +([][[:word:]./@:~{}$\"\'-]) && $__word != *\[*--* ]] || return 0
-  # A function such as retry, which runs its arguments, has the line of its caller.
-  [[ $__word == *\$?({)[@1]* && -f #{BASH_SOURCE[2]} ]] && FAULTLINE_LINE=#{BASH_SOURCE[2]##*/}:#{BASH_LINENO[1]}
   eval "set -- $__word" || return 0
   [[ $1 == [[:alpha:]_./]*([[:word:]./-]) ]] || return 0
   case #{1##*/} in for|case|select|ssh|${LOCAL_TOOLS.join('|')}) return 0 ;; esac

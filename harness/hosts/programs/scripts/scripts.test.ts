@@ -129,6 +129,25 @@ curl -s "http://$2:8080/exit/0" || true`,
     expect(faultline('replay')).toEqual(ends(0, 'identical'));
   });
 
+  test('names a step in a function by the outermost call below `main`', () => {
+    save(`set -euo pipefail
+ask() { curl -s "http://$1:8080/role"; }
+role() { ask "$1" | cat; }
+finish() { ssh n1 true; }
+trap finish EXIT
+[[ $(role n1) ]]
+main() {
+  role n2
+}
+main`);
+    expect(run()).toEqual(ends(0, 'run.sh: completed once'));
+    expect(valuesOf('do.start', 'ok').map((value) => (value as { about: string }).about)).toEqual([
+      'run.sh:7 curl on n1',
+      'run.sh:9 curl on n2',
+      'run.sh:5 true on n1',
+    ]);
+  });
+
   test('can read the disk of a stopped node that has lost power', () => {
     save(
       "ssh n2 'echo kept > note; sync'; sleep 0.3; ssh n2 systemctl stop store; ssh n2 cat note; ssh n2 systemctl start store",
