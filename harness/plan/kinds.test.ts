@@ -120,3 +120,9 @@ seed: 1`;
   );
   expect(errorsOf(text.replace('env: {', 'kinds: { a: {} }\n  env: {'))).toMatch(/only one kind of node/);
 });
+
+test('too many nodes get a hint at the variants of the system', () => {
+  expect(() => planOf('system: { name: redis, nodes: 2 }\nworkload: { name: kv }\n')).toThrow(
+    /for more nodes, use `redis-(cluster|sentinel)` or `redis-(cluster|sentinel)`/,
+  );
+});

@@ -74,7 +74,7 @@ export function checkSemantics(data: unknown, general: Catalogue): Diagnostic[] 
     ...checkAttached(data, lookUpNearest(catalogue.systems, systemName)),
     ...checkMachines(system, knownSystem, catalogue.isForReading === true),
     ...checkWorkloadName(workload, catalogue),
-    ...(knownSystem ? checkSystem(system, knownSystem) : []),
+    ...(knownSystem ? checkSystem(system, knownSystem, catalogue) : []),
     ...(knownWorkload ? checkOps(ownProperty(workload, 'ops'), knownWorkload) : []),
     ...(knownSystem
       ? checkSupportedOperations(workload, knownWorkload, knownSystem, catalogue.workloads)
@@ -234,7 +234,17 @@ function checkFunctions(model: string, functions: unknown): Diagnostic[] {
   });
 }
 
-function checkSystem(data: unknown, system: SystemEntry): Diagnostic[] {
+/** Names the variants of a system, such as `redis-cluster` for `redis`, that allow so many nodes. */
+function largerSystemsHint(name: unknown, count: number, { systems }: Catalogue): string | undefined {
+  const names = Object.keys(systems).filter(
+    (other) => other.startsWith(`${String(name)}-`) && systems[other]!.nodes.max >= count,
+  );
+  return names.length === 0
+    ? undefined
+    : `for more nodes, use ${names.map((one) => inBackticks(one)).join(' or ')}`;
+}
+
+function checkSystem(data: unknown, system: SystemEntry, catalogue: Catalogue): Diagnostic[] {
   const mistakes: Diagnostic[] = [];
   const nodes = ownProperty(data, 'nodes');
   const { min, max } = system.nodes;
@@ -244,6 +254,7 @@ function checkSystem(data: unknown, system: SystemEntry): Diagnostic[] {
         ['system', 'nodes'],
         nodes,
         min === max ? `exactly ${min} nodes for this system` : `${min} to ${max} nodes for this system`,
+        nodes > max ? largerSystemsHint(ownProperty(data, 'name'), nodes, catalogue) : undefined,
       ),
     );
   }
