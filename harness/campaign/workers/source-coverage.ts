@@ -144,7 +144,10 @@ async function convertFile(
     coverage: coverage ?? { url, functions: [] },
     ignoreNode(node) {
       const isAdded = node.type === 'FunctionDeclaration' && !source.includes(node.id!.name);
-      if (isAdded || code.startsWith('Object.defineProperty(exports,', node.start))
+      // The helpers for `using` include a substitute for that class.
+      const isSubstitute =
+        node.type === 'FunctionExpression' && code.endsWith('? SuppressedError : ', node.start);
+      if (isAdded || isSubstitute || code.startsWith('Object.defineProperty(exports,', node.start))
         return 'ignore-this-and-nested-nodes';
       return node.end > code.lastIndexOf('\n');
     },

@@ -33,7 +33,9 @@ export async function recordEnteredFunctions<Result>(
       if (!isUsers && (userFiles !== undefined || !path.startsWith('/'))) return [];
       const place = isUsers ? userFunctionLocator(path) : builtInFunctionLocator(path);
       return all.flatMap(({ functionName, ranges: [range] }) =>
-        range === undefined || range.count === 0 ? [] : (place(functionName, range.startOffset) ?? []),
+        range === undefined || range.count === 0 || functionName.startsWith('_ts_')
+          ? []
+          : (place(functionName, range.startOffset) ?? []),
       );
     });
     return { result, functions };

@@ -10,6 +10,10 @@ const MAX_BREAKPOINTS = 20_000;
 const MINIFIED = { length: 10_000, meanLineLength: 500 } as const;
 /** A limit of V8's. */
 const LOCATIONS_PER_ANSWER = 1000;
+/** The compiler adds these functions to a file, as for `using` or a decorator. */
+const COMPILER_HELPER = /\bfunction _ts_\w+\(/g;
+
+type Span = readonly [first: Debugger.Location, last: Debugger.Location];
 
 export interface SourceFrame {
   /** Empty for an anonymous function. */
@@ -31,6 +35,7 @@ export class Stepper {
   /** The file of each script. */
   readonly #unseen = new Map<string, string>();
   readonly #followed = new Map<string, string>();
+  readonly #helpers = new Map<string, readonly Span[]>();
   #breakpoints = 0;
   #isActive = false;
 
@@ -68,6 +73,7 @@ export class Stepper {
     for (const [scriptId, file] of this.#unseen) {
       if (!own.has(file) || isMinified(compiledTextOf(file) ?? '')) continue;
       this.#followed.set(scriptId, file);
+      this.#helpers.set(scriptId, this.#findHelpers(scriptId, compiledTextOf(file) ?? ''));
 
       let start: Debugger.Location | undefined = { scriptId, lineNumber: 0, columnNumber: 0 };
       while (start !== undefined && this.isComplete) {
@@ -84,6 +90,18 @@ export class Stepper {
     this.#unseen.clear();
   }
 
+  #findHelpers(scriptId: string, code: string): readonly Span[] {
+    return [...code.matchAll(COMPILER_HELPER)].flatMap(({ 0: head, index }): Span[] => {
+      const lines = code.slice(0, index + head.length).split('\n');
+      const start = { scriptId, lineNumber: lines.length - 1, columnNumber: lines.at(-1)!.length };
+      const { locations = [] }: { locations?: Debugger.Location[] } = this.#post(
+        'Debugger.getPossibleBreakpoints',
+        { start, restrictToFunction: true },
+      );
+      return locations.length === 0 ? [] : [[start, locations.at(-1)!]];
+    });
+  }
+
   #frameOf({
     functionName: name,
     location,
@@ -91,7 +109,8 @@ export class Stepper {
     returnValue,
   }: Debugger.CallFrame): SourceFrame | undefined {
     const file = this.#followed.get(location.scriptId);
-    if (file === undefined) return undefined;
+    if (file === undefined || this.#helpers.get(location.scriptId)!.some((span) => isInSpan(location, span)))
+      return undefined;
     // Two functions enclose the top level of a compiled file.
     if (
       functionLocation?.lineNumber === 0 &&
@@ -116,6 +135,12 @@ export class Stepper {
     return answer;
   }
 }
+
+const compare = (a: Debugger.Location, b: Debugger.Location): number =>
+  a.lineNumber - b.lineNumber || a.columnNumber! - b.columnNumber!;
+
+const isInSpan = (location: Debugger.Location, [first, last]: Span): boolean =>
+  compare(first, location) <= 0 && compare(location, last) <= 0;
 
 const isMinified = (code: string): boolean =>
   code.length > Math.max(MINIFIED.length, MINIFIED.meanLineLength * code.split('\n').length);

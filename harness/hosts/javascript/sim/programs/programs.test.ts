@@ -480,3 +480,19 @@ describe('what cannot be simulated is refused by name', () => {
     expect(await run()).toEqual(ended(254, new RegExp(`${name}.*lockstep.*server\\.mjs:7`)));
   });
 });
+
+test("the compiler's helpers for `using` are not cited as the program's code", async () => {
+  const server = `import { serve } from './serve.cjs';
+    function release() {}
+    async function keep() { await using _ = { [Symbol.dispose]: release }; }
+    serve({ add: keep, read: () => [] });`;
+  const plan = PLAN.replace('server.mjs', 'server.ts');
+  const { run, explore } = project({ 'server.ts': server, 'plan.yaml': plan });
+  const output = (await run()).output.replaceAll(/\s+/g, ' ');
+  expect(output).toContain('release() at server.ts:2');
+  expect(output).not.toMatch(/_ts_|\b(next|dispose)\(\)/);
+
+  const search = await explore('--seeds=1', '--no-shrink', '--set=workload.ops={read: 1}');
+  expect(search.output).toMatch(/no seed entered.*release/);
+  expect(search.output).not.toContain('SuppressedError');
+});
