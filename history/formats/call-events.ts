@@ -54,6 +54,7 @@ function kindField(members: FieldLookup): string | undefined {
 }
 
 export class CallEvents {
+  #timeName: string | undefined;
   readonly #options: ParserOptions;
   readonly #events: Event[] = [];
 
@@ -93,11 +94,13 @@ export class CallEvents {
       );
     if (OUTCOME_TYPE.test(word))
       fields.push({ name: 'type', normalizedName: 'type', value: word.replace(':', '') });
+    const timeField = times.find(({ name }) => name === 'time') ?? times[0];
+    this.#timeName ??= timeField?.name;
     this.#events.push({
       isCall,
       id: id === undefined ? undefined : members.valueByName(id),
       process: members.get('process'),
-      time: (times.find(({ name }) => name === 'time') ?? times[0])?.value,
+      time: timeField?.value,
       fields,
       line,
     });
@@ -117,6 +120,7 @@ export class CallEvents {
           this.#joinEvents(call, answer),
           [timeOf(call), answer && timeOf(answer)],
           (answer ?? call).line,
+          this.#timeName,
         );
       } catch (error) {
         throw error instanceof FieldError ? this.#formatError(call, error.message) : error;

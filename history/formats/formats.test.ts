@@ -180,6 +180,34 @@ describe('each format is detected', () => {
   });
 });
 
+test.each<[string, string, ReadOptions['fields'], readonly number[]]>([
+  ['start_ms,end_ms', '40000.5,40001', undefined, [40_000_500_000, 40_001_000_000]],
+  ['startUs,endUs', '1000,1010', undefined, [1_000_000, 1_010_000]],
+  ['start_ms,end_ms', '1799093000000,1799093000010', undefined, [0, 10e6]],
+  ['start_ms,end_ms', '2027-01-09T10:00:00Z,2027-01-09T10:00:01Z', undefined, [0, 1e9]],
+  ['start,end', '1000,1010', undefined, [1000, 1010]],
+  [
+    'a_ms,b_ms',
+    '1000,1010',
+    new Map([
+      ['a_ms', 'start'],
+      ['b_ms', 'end'],
+    ]),
+    [1000e6, 1010e6],
+  ],
+])('the columns %s give the times %s their unit', async (names, times, fields, expected) => {
+  const { ops } = await read(`process,f,value,${names}\n0,write,1,${times}\n`, fields && { fields });
+  expect(ops.map(({ time }) => time)).toEqual(expected);
+});
+
+test.each<[string, string, ReadOptions]>([
+  ['type,t_us', 'invoke', { fields: new Map([['t_us', 'time']]) }],
+  ['type,time_us', 'call', {}],
+])('events with the columns %s have times in microseconds', async (names, call, options) => {
+  const text = `process,f,value,${names}\n0,write,1,${call},5\n0,write,1,${call === 'call' ? 'return' : 'ok'},7\n`;
+  expect((await read(text, options)).ops.map(({ time }) => time)).toEqual([5000, 7000]);
+});
+
 test('a CSV table is read despite leading comments, mixed line endings and spreadsheet number formats', async () => {
   const text =
     '# run 7\n\nprocess,type,f,value\r\n0E+00,invoke,write,1.5E+01\n0,ok,write,\r\n1,invoke,write,"[1,2]"\n';

@@ -121,6 +121,11 @@ export class FieldLookup {
     );
   }
 
+  /** The name of the start in the record. */
+  get startName(): string | undefined {
+    return this.#timeFields && this.#names.get(this.#timeFields[0]);
+  }
+
   /** The name of a field that says how long an operation took, if there is one. */
   get duration(): string | undefined {
     return [...this.#names].find(([normalizedName]) =>

@@ -4,6 +4,7 @@
  */
 import { excerpt } from '../notation.ts';
 import type { Json } from '../op.ts';
+import type { FieldRoles } from './assigned-fields.ts';
 import { FieldError } from './field-error.ts';
 
 /** A bigint if a double would lose precision. Dates are nanoseconds since 1970. */
@@ -82,15 +83,29 @@ const MAX_SPREADSHEET_GAP_NS = DAY_NS / 24;
 /** The largest plausible average gap between ops, in seconds. A larger gap implies a smaller unit. */
 const MAX_AVERAGE_GAP_SECONDS = 10;
 
+/** Returns the nanoseconds in the unit that ends a name such as `start_ms` or `startUs`. `fields` may have renamed the field. */
+export function timeUnitOf(name: string | undefined, fields: FieldRoles | undefined): number | undefined {
+  const written = fields?.entries().find(([, role]) => role === name)?.[0] ?? name ?? '';
+  const suffix = /[\s_-]([mu])s$/i.exec(written) ?? /[a-z]([MU])s$/.exec(written);
+  return suffix === null ? undefined : suffix[1]!.toLowerCase() === 'm' ? 1e6 : 1e3;
+}
+
 /** Converts the timestamps of a history to nanoseconds since its start. */
 export class TimestampConverter {
   readonly #start: Timestamp;
   readonly #scale: number;
 
-  /** `gap` is the average interval between ops in the history's own unit, or 0 if unknown. */
-  constructor(first: Timestamp, gap = 0) {
+  /** `gap` is the average interval between ops in the history's own unit, or 0 if unknown. `unit` is that of `timeUnitOf`. */
+  constructor(first: Timestamp, gap = 0, unit?: number) {
     const size = Math.abs(Number(first));
     const clock = UNIX_TIME_UNITS.find(([from]) => size >= from && size < from * EPOCH_RANGE_FACTOR);
+    // Only a Unix time in a finer unit, such as a date, contradicts the name.
+    if (unit !== undefined && (clock === undefined || clock[1] >= unit)) {
+      this.#start = size * unit > Number.MAX_SAFE_INTEGER / 2 ? first : 0;
+      this.#scale = unit;
+      return;
+    }
+
     // Relative nanoseconds can resemble Unix time: 17 minutes looks like Unix milliseconds, so the gap is checked too,
     // and one second looks like Unix seconds, so integers of that size are treated as nanoseconds, unless the gap is less than one.
     const isClock =

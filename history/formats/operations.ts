@@ -12,7 +12,7 @@ import { etcdCalls, nonEmptyStoreProblem } from './etcd/calls.ts';
 import { parseExchange, isEtcdRequest, type RequestWithResponse } from './etcd/records.ts';
 import { FieldError } from './field-error.ts';
 import { isIdentityField, type FieldLookup } from './members.ts';
-import { TimestampConverter, parseMoment, type Timestamp } from './moment.ts';
+import { TimestampConverter, parseMoment, timeUnitOf, type Timestamp } from './moment.ts';
 import type { OpMaker, UnindexedOp } from './op-maker.ts';
 import { flagRole, isOutcomeName, parseBoolean } from './outcome-names.ts';
 import { OutcomeClassifier } from './outcomes.ts';
@@ -58,6 +58,8 @@ export class OperationSplitter {
   #rows: Row[] = [];
   /** The requests of an etcd report. They become calls at the end, because their form depends on all of them. */
   readonly #etcdRequests: (Omit<Row, 'call'> & { readonly exchange: RequestWithResponse })[] = [];
+  /** The field that holds the start. */
+  #timeName: string | undefined;
   #hasEndTimes = false;
   #hasClients = false;
   /** The field of the first record that holds a duration. */
@@ -72,12 +74,18 @@ export class OperationSplitter {
   }
 
   /** Throws `FieldError`. */
-  push(members: FieldLookup, [from, until]: readonly [Json, Json | undefined], line: number): void {
+  push(
+    members: FieldLookup,
+    [from, until]: readonly [Json, Json | undefined],
+    line: number,
+    timeName = members.startName,
+  ): void {
     const input = members.valueByName('input') ?? members.valueByName('request');
     const isEtcd = isEtcdRequest(input);
     const call = isEtcd ? undefined : parseCall(members, this.#options);
     const startTime = parseMoment(from);
     if (startTime === undefined) throw this.#formatError(line, 'expected the time of this call');
+    this.#timeName ??= timeName;
     this.#hasEndTimes ||= until !== undefined;
     if (this.#rows.length === 0) this.#durationField = members.duration;
     if (!this.#hasEndTimes)
@@ -160,7 +168,7 @@ export class OperationSplitter {
         return [event(invocation, start), ...(completion === undefined ? [] : [event(completion, end!)])];
       })
       .sort(byTime);
-    emitEvents(operations, events, this.#options);
+    emitEvents(operations, events, timeUnitOf(this.#timeName, this.#options.fields), this.#options);
   }
 
   #split({ call, process, node, startTime, endTime, line }: Row): SplitOperation {
@@ -253,6 +261,7 @@ export class OperationSplitter {
 function emitEvents(
   operations: readonly SplitOperation[],
   events: readonly Event[],
+  unit: number | undefined,
   {
     tieRule = 'lines',
     onTies,
@@ -263,12 +272,12 @@ function emitEvents(
   }: OrderedOutput & Pick<ParserOptions, 'onReorderable'>,
 ): void {
   const ties = new TieOrder(ticksOf(events), tieRule);
-  if (ties.turns > 0) onReorderable?.((output) => emitEvents(operations, events, output));
+  if (ties.turns > 0) onReorderable?.((output) => emitEvents(operations, events, unit, output));
   onTies?.({ turns: ties.turns, followsLines: false, isTooCoarse: isTooCoarse(events) });
   if (ties.turns > 0 && typeof tieRule === 'number') onNormalization(SPLIT_CLIENTS);
 
   const gap = Number(events.at(-1)!.time) - Number(events[0]!.time);
-  const clock = new TimestampConverter(events[0]!.time, gap / events.length);
+  const clock = new TimestampConverter(events[0]!.time, gap / events.length, unit);
   // Go strings cannot be nil, so "" means "no value" unless a client wrote it.
   const hasEmpty = operations.some(({ invocation }) => invocation.value === '');
   const numbers = new ProcessNumbers(operations.map(({ client }) => client));

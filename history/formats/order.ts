@@ -6,7 +6,7 @@
 import type { Op, ProcessId } from '../op.ts';
 import { HistoryFormatError } from '../malformed.ts';
 import { ClientNumbering } from './clients.ts';
-import { TimestampConverter, type Timestamp } from './moment.ts';
+import { TimestampConverter, timeUnitOf, type Timestamp } from './moment.ts';
 import type { UnindexedOp } from './op-maker.ts';
 import { createOp } from './op-of.ts';
 import type { ParserOptions } from './parser.ts';
@@ -27,7 +27,7 @@ interface PlacedRow {
 
 type SorterOptions = Pick<
   ParserOptions,
-  'file' | 'emit' | 'onNormalization' | 'tieRule' | 'onTies' | 'facts'
+  'file' | 'emit' | 'onNormalization' | 'tieRule' | 'onTies' | 'facts' | 'fields'
 >;
 
 const inSameProcess = (row: Row): PlacedRow => ({ row, needsOwnProcess: false });
@@ -177,7 +177,11 @@ export class OpSorter {
 
   #emitOp(op: UnindexedOp, index = this.#nextIndex, time: Timestamp | undefined, line: number): void {
     if (time !== undefined) {
-      this.#clock ??= new TimestampConverter(time, this.#averageGap());
+      this.#clock ??= new TimestampConverter(
+        time,
+        this.#averageGap(),
+        timeUnitOf('time', this.#options.fields),
+      );
       this.#time = Math.max(this.#time, this.#clock.sinceStart(time));
     }
     this.#nextIndex = index + 1;
