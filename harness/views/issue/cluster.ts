@@ -192,7 +192,7 @@ export class Cluster {
       return word;
     }
     const text = readFileSync(file, 'utf8');
-    this.#secrets.addNamed('file', text);
+    this.#secrets.addWrittenIn(text);
     this.#configurations.set(name, text);
     return `/run/files/${name}`;
   }

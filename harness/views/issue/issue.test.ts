@@ -84,6 +84,18 @@ test.runIf(hasLockstep && canRunScript)(
   },
 );
 
+test.runIf(hasLockstep)('a report has the text of a configuration file, without its passwords', async () => {
+  const folder = newFolder('configured');
+  writeForgetfulStore(folder, 'crash');
+  const plan = join(folder, 'plan.yaml');
+  writeFileSync(plan, readFileSync(plan, 'utf8').replace('{peers}', './store.conf'));
+  writeFileSync(join(folder, 'store.conf'), 'appendonly yes\nrequirepass Xk29-hush-hush\n');
+  await faultlineIn(folder, 'run', 'plan.yaml');
+  const text = await issueIn(folder);
+  expect(text).toMatch(/appendonly yes\nrequirepass '"\$\{SECRET_FILE\}"/);
+  expect(text).not.toContain('hush');
+});
+
 test('the report of a simulation is about the shrunk run, and replaces only an earlier report', async () => {
   const folder = newFolder('simulated');
   await faultlineIn(folder, 'run', 'bugs/primary-backup/no-output-rule', '--host', 'sim', '--seed', '1');
