@@ -155,7 +155,7 @@ describe('the settings that explore varies', () => {
       expect(countDistinct(all.map(({ options }) => options))).toBe(1);
       const sim = catalogue.hosts['sim']!;
       const families = (sim.available ? sim.faults : []).filter(
-        (name) => !['flip', 'hold', 'quiet', 'stall', 'upgrade'].includes(name),
+        (name) => !['dns', 'flip', 'hold', 'move', 'quiet', 'stall', 'upgrade'].includes(name),
       );
       expect(new Set(all.flatMap(({ nemesis }) => nemesis.map(({ fault }) => fault)))).toEqual(
         new Set(families),

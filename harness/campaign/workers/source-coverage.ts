@@ -23,6 +23,8 @@ type Position = FileCoverage['statementMap'][string]['start'];
 
 /** Matches the text before a function that takes its name from a variable or a property. */
 const ASSIGNED_NAME = /([\w$#]+)\s*[:=]\s*$/;
+/** How the statements begin that the loader adds to a module. */
+const LOADER_STATEMENTS = ['Object.defineProperty(exports,', "if (typeof exports.default === 'function'"];
 const MAX_SOURCE_LENGTH = 300_000;
 const MAX_MEAN_LINE_LENGTH = 500;
 
@@ -147,7 +149,7 @@ async function convertFile(
       // The helpers for `using` include a substitute for that class.
       const isSubstitute =
         node.type === 'FunctionExpression' && code.endsWith('? SuppressedError : ', node.start);
-      if (isAdded || isSubstitute || code.startsWith('Object.defineProperty(exports,', node.start))
+      if (isAdded || isSubstitute || LOADER_STATEMENTS.some((start) => code.startsWith(start, node.start)))
         return 'ignore-this-and-nested-nodes';
       return node.end > code.lastIndexOf('\n');
     },
