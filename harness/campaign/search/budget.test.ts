@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { formatProblems, type Plan } from '../../plan/index.ts';
+import { formatProblems, stringifyPlan, type Plan } from '../../plan/index.ts';
 import { resolvePlan } from '../../plan/resolve.ts';
 import { roundAlone, totalTimeOf } from '../../plan/rounds.ts';
 import type { JudgedSeed } from '../outcome.ts';
@@ -88,6 +88,14 @@ test('the first seed and a few others start from nothing, unless the plan decide
   expect(seeds[0]).toBe(1);
   expect(seeds.length).toSatisfy((count) => count > 1 && count < 20);
   expect(fromNothing(drawPlans({ set: ['fromCopy=false'], count: 4 }))).toHaveLength(4);
+});
+
+test('each round of a stored plan is the round that ran', () => {
+  for (const plan of drawPlans({ overhead: 33_333, count: 10 })) {
+    const stored = resolvePlan(stringifyPlan(plan), 'p.yaml', {}, catalogue);
+    if ('problems' in stored) throw new Error(formatProblems(stored.problems));
+    expect([stored.plan.rounds, stored.plan.nemesis]).toEqual([plan.rounds, plan.nemesis]);
+  }
 });
 
 test('the same measurements give the same seeds', () => {

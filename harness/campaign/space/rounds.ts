@@ -127,7 +127,8 @@ function drawRounds(candidate: Candidate, time: number, isWanted?: RoundFilter):
     plan.nemesis.some(waitsForReply) ||
     chance(REPLY_MOMENT_PERCENT, randomStream(plan.seed, 'explore', 'rounds'));
   const drawn: DrawnRound[] = [];
-  let left = time;
+  // A stored plan rounds its times, and a round's random choices depend on its time.
+  let left = Math.floor(time);
   let room = MAX_ENTRIES - plan.nemesis.length;
   // The last draws fill the remaining time with rounds that are short enough.
   for (let nth = 0; nth < MAX_ROUNDS && left >= SHORTEST_PACE_MS * PACES.min; nth++) {

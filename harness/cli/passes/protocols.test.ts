@@ -99,7 +99,7 @@ test.each<[string, string, object, number, string]>([
     'writes that sometimes throw',
     `return { operations: { ${KV}, put: ({ key, value }) => { if (Math.random() < 0.3) throw new Error('no leader'); data.set(key, value); } } };`,
     {},
-    0,
+    2,
     'no fault explains the errors',
   ],
   [
