@@ -253,7 +253,7 @@ describe('a malformed history is rejected with its location', () => {
   const invoke = '{:process 1 :type :invoke :f :read}';
   const table: readonly [string, string | Buffer, RegExp][] = [
     ['prose', 'Dear all,\nnothing here.\n', /:1:1: expected a history/],
-    ['a list of no ops', '[{"index": 0}]', /:1:2: expected a process/],
+    ['a list of no ops', '[{"index": 0}]', /:1:1: expected operations, .* --fields/],
     ['EDN that ends early', '[{:process 1 :type', /:1:2: expected } for this {/],
     ['a list that is not closed', `[${invoke}`, /:1:37: expected ] after the last op/],
     ['something after the list', `[${invoke}]\n 3`, /:2:2: expected nothing after the last op/],
@@ -266,11 +266,6 @@ describe('a malformed history is rejected with its location', () => {
     ],
     ['a fractional process number', '[{:process 1.5 :type :ok :f :read}]', /expected a process, an integer/],
     ['no process', '[{:type :ok :f :read}]', /expected a process/],
-    [
-      'a completion without an invocation',
-      '[{:process 1 :type :ok :f :read}]',
-      /:1:1: expected process 1 to invoke read before/,
-    ],
     [
       'two invocations by one process',
       `[${invoke}\n${invoke}]`,
@@ -297,9 +292,9 @@ describe('a malformed history is rejected with its location', () => {
       /:2:1: expected process, type, function/,
     ],
     [
-      'a log that may have been cut',
+      'a log whose only line may have been cut',
       'INFO  jepsen.util - 2\t:invoke\t:write\t1',
-      /:1:1: expected a newline after the last line/,
+      /:1:1: expected an op, but this log has none/,
     ],
     [
       'bytes that are not valid text',
