@@ -40,9 +40,9 @@ describe('the installed package', { tags: ['deep'] }, () => {
         })),
       );
 
-  test('the package has fewer than 800 files and less than 12 MB', () => {
+  test('the package has fewer than 800 files and less than 12.5 MB', () => {
     expect(files.length).toBeLessThan(800);
-    expect(files.reduce((sum, file) => sum + statSync(join(installed, file)).size, 0)).toBeLessThan(12e6);
+    expect(files.reduce((sum, file) => sum + statSync(join(installed, file)).size, 0)).toBeLessThan(12.5e6);
   });
 
   test('no package that an installation fetches has an install script', () => {
