@@ -20,7 +20,7 @@ interface State extends Pick<Epoch, 'from' | 'excuse'> {
   readonly cuts: readonly NodePair[];
 }
 
-/** A period in which one majority was healthy, and that cannot be extended. */
+/** A period throughout which the same majority of nodes was healthy, from when it became so until it stopped being so. */
 export interface HealthyPeriod extends Readonly<Period> {
   readonly majority: readonly string[];
 }

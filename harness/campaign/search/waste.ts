@@ -39,7 +39,7 @@ export function wasteReasonsOf(candidate: Candidate, outcome: JudgedSeed): reado
 export function wasteByRound(candidate: Candidate, outcome: JudgedSeed): readonly WastedRound[] {
   const begun = outcome.observed?.roundCount;
   const reasons = wasteReasonsOf(candidate, outcome);
-  // The reasons begin with the findings.
+  // `wasteReasonsOf` lists the findings first, so their indexes match `failingRounds`. Any other reason belongs to the last round that began.
   const rounds = reasons.map((_, index) => outcome.failingRounds?.[index] ?? begun ?? 1);
   const length = rounds.length === 0 ? (begun ?? 1) : Math.max(...rounds);
   return Array.from({ length }, (_, index) => ({

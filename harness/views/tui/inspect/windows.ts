@@ -63,7 +63,7 @@ export function createActivityTest(windows: readonly FaultWindow[]): (time: numb
   const sorted = windows.filter(({ wasOn }) => wasOn).sort((a, b) => a.from - b.from);
   let latest = -Infinity;
   const latestEnds = sorted.map(({ until }) => (latest = Math.max(latest, until)));
-  // Ops come in the order of time, so the position moves by little.
+  // Ops arrive in the order of time, so the next position is near the previous one.
   let started = 0;
   return (time) => {
     while (started > 0 && sorted[started - 1]!.from > time) started--;
