@@ -68,6 +68,28 @@ describe.runIf(canRun)('the tracer on a restricted platform', { tags: ['deep'] }
     expect(await on(second, ...FAULTLINE, 'replay', seedFolder)).toMatch(/^identical/m);
   });
 
+  test.for(['lockstep', 'netns'])('a script is refused on %s where nothing can confine it', async (host) => {
+    const { folder, on } = project();
+    writeFileSync(join(folder, 'run.sh'), `#!/bin/bash\ntouch ${folder}/touched\n`, { mode: 0o755 });
+    const plan = {
+      system: {
+        nodes: 1,
+        command: 'sleep 100',
+        client: { http: 80, get: { do: 'GET /', ok: { 200: 'text' } } },
+      },
+      workload: { name: 'kv', ops: { get: 1 } },
+      nemesis: [{ fault: './run.sh', after: '1ms', every: '60s' }],
+      host,
+    };
+    writeFileSync(join(folder, 'plan.yaml'), JSON.stringify(plan));
+    expect(await on('Docker as root', ...FAULTLINE, 'run', 'plan.yaml')).toMatch(
+      host === 'lockstep'
+        ? /a script cannot be kept from this machine's files/
+        : /host `netns` is not available/,
+    );
+    expect(existsSync(join(folder, 'touched'))).toBe(false);
+  });
+
   test('a node sees the same inode numbers in every run in Docker', async () => {
     const { folder, on } = project();
     const script = ': >a; mkdir b; ln a c; echo inodes $(stat -c %i . a b c); echo ready; exec sleep 100';

@@ -50,9 +50,12 @@ export function commandWithoutNamespaces(argv: readonly string[]): readonly stri
 /** Folders that contain `ip`, `nft` and many servers, but are often missing from a non-root user's PATH. */
 const ADMIN_FOLDERS = ['/usr/local/sbin', '/usr/sbin', '/sbin'];
 
-/** Returns the harness's environment for programs, with the sbin folders on PATH and without NODE_OPTIONS. */
+/**
+ * Returns the harness's environment for programs, with the sbin folders on PATH and without NODE_OPTIONS. It also lacks the harness's
+ * working directory, which is not the program's, and whose length would move the heap in a replay from another folder.
+ */
 export function sandboxEnvironment(): Record<string, string> {
-  const { NODE_OPTIONS: _, PATH = '/usr/bin:/bin', ...rest } = process.env;
+  const { NODE_OPTIONS: _, PWD: __, OLDPWD: ___, PATH = '/usr/bin:/bin', ...rest } = process.env;
   if (process.platform === 'win32') return { ...(rest as Record<string, string>), PATH };
   const folders = PATH.split(':');
   const path = [...folders, ...ADMIN_FOLDERS.filter((folder) => !folders.includes(folder))].join(':');

@@ -23,7 +23,7 @@ const SECRET = 'a-token-that-no-file-may-hold';
 /** The server's first line of output enters the hash. */
 const SERVER_SOURCE = `
 console.log(__filename, process.env.LANG, process.env.TZ, process.env.INHERITED, process.env.ONLY_ON_LAPTOP);
-console.log(process.env.ANTITHESIS_SDK_LOCAL_OUTPUT);
+console.log(process.env.ANTITHESIS_SDK_LOCAL_OUTPUT, JSON.stringify([process.env.PWD, process.env.OLDPWD]));
 const values = new Map();
 require('node:http').createServer(async (request, response) => {
   if (request.method === 'PUT') values.set(request.url, await require('node:stream/consumers').text(request));

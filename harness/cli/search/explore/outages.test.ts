@@ -52,6 +52,19 @@ test('the correct Raft has no outage, and a search without a limit suggests one'
   expect(plain.stdout).toContain('--set require.outage=');
 });
 
+test('a search is unknown exactly if no tolerated fault outlasted the limit', async () => {
+  const exitCodes = new Set<number>();
+  for (let seed = 1; exitCodes.size < 2 && seed <= 40; seed++) {
+    const result = await search('--seed', String(seed), '--seeds', '1');
+    const isTested = words(result).includes('outlasted require.outage in 1 round');
+    expect([result.exitCode, words(result).includes('require.outage was not tested')]).toEqual(
+      isTested ? [0, false] : [2, true],
+    );
+    exitCodes.add(result.exitCode);
+  }
+  expect([...exitCodes].sort()).toEqual([0, 2]);
+});
+
 test('`enoughAfter` ends a run at the first late success, or once the outage exceeds the limit', async () => {
   const endOf = async (...settings: string[]): Promise<number> => {
     const options = ['enoughAfter=5s', ...settings].flatMap((setting) => ['--set', setting]);

@@ -148,6 +148,23 @@ main`);
     ]);
   });
 
+  test('has the steps of `command`, `exec` and a trap, which keeps its exit code', () => {
+    save(`set -eu
+finish() { echo "code $?"; curl -s http://n2:8080/role >/dev/null; }
+trap finish EXIT
+command curl -s http://n1:8080/role >/dev/null
+(exec curl -s http://n1:8080/role >/dev/null)
+[[ -x $(command -v curl) ]]
+exit 3`);
+    expect(run()).toEqual(ends(2, 'always gave up: exited with code 3'));
+    expect(valuesOf('procedure.output', 'info')).toEqual(['code 3']);
+    expect(valuesOf('do.start', 'ok').map((value) => (value as { about: string }).about)).toEqual([
+      'run.sh:5 curl on n1',
+      'run.sh:6 curl on n1',
+      'run.sh:3 curl on n2',
+    ]);
+  });
+
   test('can read the disk of a stopped node that has lost power', () => {
     save(
       "ssh n2 'echo kept > note; sync'; sleep 0.3; ssh n2 systemctl stop store; ssh n2 cat note; ssh n2 systemctl start store",
