@@ -42,6 +42,30 @@ const EXECUTION = {
   message: 'Ask resolveExecutionMode (harness/hosts/execution.ts) how a plan runs.',
 };
 
+/** The functions of `node:fs` that put contents at a path. */
+const WRITES = ['write', 'writev', 'writeFile', 'appendFile', 'copyFile', 'cp', 'rename', 'link'].flatMap(
+  (name) => [name, `${name}Sync`],
+);
+
+/** Apart from the writer, only these may write files, because none of them stores something new for the user. */
+const DIRECT_WRITERS = [
+  // A node's own files, and records in a raw folder, which the writer filters as a whole. So do `tracer/` and `platform/`.
+  'harness/hosts/**',
+  'history/{history-file,read-once}.ts',
+  'harness/run/{plan/recorders/line-file,command/compact-seed}.ts',
+  'harness/store/portable-names.ts',
+  // Scratch folders and the private cache.
+  'harness/run/{doctor,runners/build}/**',
+  'harness/run/{command/seed-files,crash/runner,go/go-package,go/exec/stage,go/wasm/overlay}.ts',
+  'harness/{secrets/kept,plan/system/compose/env-file,store/files/recorded-files}.ts',
+  // Core files cannot be filtered, so `debug` refuses to put them among the results.
+  'harness/diagnose/debug/{core-files,gdb/process}.ts',
+  // `init` writes the sources of a project.
+  'harness/plan/starters/**',
+  // These copy or rename results that the writer has stored, perhaps on another machine.
+  'harness/{campaign/shards/merge-reports,campaign/workers/queue/packed-folder,store/run-folder}.ts',
+];
+
 export default tseslint.config(
   { ignores: ['**/dist/**', 'results/**', 'templates/service/**', 'node_modules/**'] },
   ...tseslint.configs.strict,
@@ -55,6 +79,24 @@ export default tseslint.config(
   {
     files: ['**/*.test.{ts,tsx}', '.ci/**', 'harness/hosts/execution.ts'],
     rules: { 'no-restricted-syntax': ['error', ...SYNTAX] },
+  },
+  {
+    files: ['{harness,history,checkers,nemesis,workloads,systems}/**/*.{ts,tsx}'],
+    ignores: ['**/*.test.{ts,tsx}', '**/{testing,fixtures}/**', 'harness/store/writer/**', ...DIRECT_WRITERS],
+    rules: {
+      '@typescript-eslint/no-restricted-imports': [
+        'error',
+        {
+          patterns: [
+            {
+              regex: '^(node:)?fs(/promises)?$',
+              importNames: [...WRITES, 'createWriteStream', 'open', 'promises', 'default'],
+              message: 'Store files through harness/store/writer/, which hides secrets.',
+            },
+          ],
+        },
+      ],
+    },
   },
   { files: ['**/*.cts'], rules: { '@typescript-eslint/no-require-imports': 'off' } },
   {

@@ -11,6 +11,7 @@ import { loadCatalogue, loadPlan } from '../harness/plan/index.ts';
 import { renderRunReport } from '../harness/views/report/run-report.ts';
 import { runPlan } from '../harness/run/plan/run.ts';
 import { RunFolder } from '../harness/store/run-folder.ts';
+import { storeFile } from '../harness/store/writer/files.ts';
 
 const PLAN_PATH = 'plans/bugs/raft-kv/stale-read.yaml';
 const ROUNDS = 5;
@@ -47,7 +48,7 @@ try {
   for (let round = 0; round < ROUNDS; round++) {
     const begin = performance.now();
     html = await renderRunReport(folder);
-    folder.write(join(path, 'report.html'), html);
+    storeFile(join(path, 'report.html'), html);
     times.push(performance.now() - begin);
   }
   console.log(`${verdict.ops} operations, ${verdict.verdict}`);

@@ -3,7 +3,7 @@
  * and error handlers cannot reach the system, and so that the same command repeats it.
  */
 import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { findExecutable } from '../../platform/os/executables.ts';
@@ -26,6 +26,7 @@ import {
   type PlanObject,
   type Settings,
 } from './plan-fields.ts';
+import { storeFile } from '../store/writer/files.ts';
 
 /** These match the options of `faultline explore`. */
 export interface ExploreOptions {
@@ -211,6 +212,6 @@ async function savePlan(fields: PlanFields, out: string): Promise<string> {
   const file = join(out, `plan-${createHash('sha256').update(text).digest('hex').slice(0, 8)}.yaml`);
 
   mkdirSync(out, { recursive: true });
-  writeFileSync(file, text);
+  storeFile(file, text);
   return file;
 }

@@ -3,7 +3,7 @@
  * not pass.
  */
 import { createHash } from 'node:crypto';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { models, validateMembers, type Model } from 'porcupine-ts';
 import { makeLibraryCommandsRunnable } from '../../platform/text/own-name.ts';
@@ -66,6 +66,7 @@ import { GUARANTEE_CHECKS } from '../../checkers/sessions/guarantees.ts';
 import { checkWithExtraFields } from './extra-fields.ts';
 import { CheckExplainer } from '../judge/explain/checks/index.ts';
 import { caveatsOfMisnamedFields } from './misnamed-fields.ts';
+import { makeFolder } from '../../platform/os/make-folder.ts';
 
 /** An array of ops, or the path of a run folder or of a file in any format that `faultline check` reads. */
 export type GivenHistory = readonly GivenOp[] | string;
@@ -536,7 +537,9 @@ async function saveHistory(
 
   const file = join(folder, 'histories', `${hash.digest('hex').slice(0, 12)}.jsonl`);
   try {
-    (await import('../store/writer.ts')).storeHistory(file, pieces, secrets);
+    const { storeFile } = await import('../store/writer/files.ts');
+    makeFolder(dirname(file));
+    storeFile(file, pieces.values(), { format: 'history', secrets });
     return file;
   } catch {
     return undefined;

@@ -30,8 +30,8 @@ const WORKLOADS = [
   { name: 'set' },
   { name: 'queue' },
   { name: 'lock' },
-  // With two clients, the lock service of etcd 3.4 can answer both waiters with one token, at about the time that their leases end.
-  { name: 'lease', clients: 1 },
+  // No client abandons its lock, so no waiter outlives its lease. etcd 3.4.23 would grant it the lock (etcd's issue 11456).
+  { name: 'lease', ops: { renew: 4, release: 3 } },
   { name: 'list-append' },
   { name: 'watch' },
 ];

@@ -26,7 +26,7 @@ const URL_PASSWORD =
   /:(?:\\?\/){2}[^\s:/@"'<>[]*:(?!(?:\d+|\$?\{\w+\})\\?[/?#])((?:(?!:\/\/)[^\s"<>]){1,500}?)@(?![^\s/?#"'<>,;]*@)/dg;
 const HIDDEN_FIELD = /^<meta\s|\stype\s*=\s*["']?hidden\b/i;
 /** What stands for a secret already: a mark of the filter, a reference, or a placeholder. */
-const STAND_IN = /\*\*\*|__hidden\.|^(\$\{[\w.:-]+\}|\$[A-Z_]+|\{\{?[a-z][\w.]*\}?\}|%s)$/;
+const STAND_IN = /\*\*\*|\(hidden\)|__hidden\.|^(\$\{[\w.:-]+\}|\$[A-Z_]+|\{\{?[a-z][\w.]*\}?\}|%s)$/;
 const TAG = /<[\w:-]+\s(?:[^<>"']|"[^"]*"|'[^']*')*>/g;
 const ATTRIBUTE = /(?<=\s)([\w:-]+)\s*=\s*(?:"([^"]*)"|'([^']*)'|([^\s"'>]+))/dg;
 const NAMING_ATTRIBUTE = /^(name|id|key|property|http-equiv|type)$/i;

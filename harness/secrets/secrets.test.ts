@@ -10,7 +10,7 @@ import { temporaryFolder } from '../../testing/temporary-folder.ts';
 import { writeText } from '../run/plan/recorders/program-writes.ts';
 import { matchesButForSecrets } from './comparison.ts';
 import { findProjectVariable } from './env-files.ts';
-import { hideInRunFiles } from './run-files.ts';
+import { hideInRunFiles } from '../store/writer/folders.ts';
 import { Secrets } from './secrets.ts';
 
 const folder = temporaryFolder('secrets');

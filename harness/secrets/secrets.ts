@@ -2,6 +2,7 @@
  * The filter for everything that a run stores or prints. A plan's recorders, checks and invariants see the original text,
  * so no verdict depends on which secrets a shell has.
  */
+import { resolve, sep } from 'node:path';
 import { templateOf } from '../../checkers/run/crashes/log-template.ts';
 import { requestName } from '../../nemesis/moments/sends.ts';
 import { escapeRegExp } from '../../platform/text/escape.ts';
@@ -49,11 +50,18 @@ export class Secrets {
   /** The forms that are hidden only where a password stands. */
   readonly #plainPasswords = new Set<string>();
   readonly #env: NodeJS.ProcessEnv;
+  readonly #publicNames: readonly string[];
   /** Matches each form, or the start of a random one. */
   #pattern = /(?!)/g;
 
-  constructor(system: SystemSettings = {}, env: NodeJS.ProcessEnv = process.env) {
+  /** `publicNames` stay readable even if a password equals one. */
+  constructor(
+    system: SystemSettings = {},
+    env: NodeJS.ProcessEnv = process.env,
+    publicNames: readonly string[] = [],
+  ) {
     this.#env = env;
+    this.#publicNames = publicNames;
     this.add(system);
   }
 
@@ -90,7 +98,7 @@ export class Secrets {
 
   #addAll(credentials: readonly Variable[]): void {
     for (const [source, secret] of credentials) {
-      if (this.#labelBySecret.has(secret)) continue;
+      if (this.#labelBySecret.has(secret) || this.#publicNames.includes(secret)) continue;
       const name = labelOf(source);
       const label = [...this.#labelBySecret.values()].includes(name)
         ? `${name}:${this.#labelBySecret.size}`
@@ -232,6 +240,11 @@ export function secretsOf({
 /** Returns the filter for a command that runs in `folder`. */
 export function secretsOfCommand(folder: string): Secrets {
   return new Secrets({ extension: { folder } });
+}
+
+/** Returns the filter for what is stored at `path`. Results refer to each other, so the names in that path stay readable. */
+export function secretsOfResults(path: string): Secrets {
+  return new Secrets({ extension: { folder: process.cwd() } }, process.env, resolve(path).split(sep));
 }
 
 /** For an error from outside any run, which may quote the command line, or what a module has thrown while it loaded. */

@@ -8,7 +8,8 @@ import { getOwnProperty } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 import { SetupError } from '../../platform/node/setup-error.ts';
 import { FORMAT_VERSION } from './format.ts';
-import { isSafeFile, replaceFileAtomically } from './run-files.ts';
+import { isSafeFile } from './run-files.ts';
+import { storeJson } from './writer/files.ts';
 
 export const METADATA_FILE = 'run.json';
 const MODULE_EXTENSIONS = ['', '.js', '.mjs', '.ts'];
@@ -44,7 +45,7 @@ export const recordedVariablesOf = (folder: string): Variables => readRunMetadat
 
 function addMetadata(folder: string, fields: Partial<RunMetadata>): void {
   const metadata = { format: FORMAT_VERSION, ...readRunMetadata(folder), ...fields };
-  replaceFileAtomically(join(folder, METADATA_FILE), `${JSON.stringify(metadata, null, 2)}\n`);
+  storeJson(join(folder, METADATA_FILE), metadata);
 }
 
 export function recordedTimeOriginOf(folder: string): number | undefined {

@@ -1,8 +1,9 @@
 /** What experiments have shown to be the cause of a seed's failure. It is also the `cause` in JSON output. */
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { isSafeFile } from './run-files.ts';
+import { storeJson } from './writer/files.ts';
 
 const CAUSE_FILE = 'cause.json';
 
@@ -81,9 +82,7 @@ export function saveCause(folder: string, cause: Cause): void {
   const file = join(folder, CAUSE_FILE);
   if (readCause(folder)?.signature === cause.signature) return;
   try {
-    // A folder from elsewhere may have a link of this name.
-    rmSync(file, { force: true });
-    writeFileSync(file, `${JSON.stringify(cause, null, 2)}\n`, { flag: 'wx' });
+    storeJson(file, cause);
   } catch {
     // The folder may be read-only, and the cause is printed anyway.
   }

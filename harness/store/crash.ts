@@ -1,9 +1,10 @@
 /** The fault of a seed of `exec --faults`, and what it led to. The file names operations by number, and has none of their data. */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { SetupError } from '../../platform/node/setup-error.ts';
 import { isSafeFile } from './run-files.ts';
+import { storeJson } from './writer/files.ts';
 
 export const CRASH_FILE = 'crash.json';
 
@@ -80,7 +81,7 @@ export type CrashExplanation = Readonly<z.infer<typeof explanationSchema>>;
 export type CrashRecord = Readonly<z.infer<typeof recordSchema>>;
 
 export function saveCrash(folder: string, record: CrashRecord): void {
-  writeFileSync(join(folder, CRASH_FILE), `${JSON.stringify(recordSchema.parse(record), null, 2)}\n`);
+  storeJson(join(folder, CRASH_FILE), recordSchema.parse(record));
 }
 
 /** Returns undefined for a seed without a fault. Throws `SetupError` if the file is damaged. */

@@ -3,9 +3,10 @@ import { existsSync, readFileSync } from 'node:fs';
 import type { FileTraces } from '../../nemesis/moments/file-trace.ts';
 import type { RunFolder } from './run-folder.ts';
 import type { SendKind } from '../../nemesis/moments/sends.ts';
+import { storeFile } from './writer/files.ts';
 
 export function writeFileOperations(folder: RunFolder, traces: FileTraces): void {
-  if (Object.keys(traces).length > 0) folder.write(folder.fileOperations, `${JSON.stringify(traces)}\n`);
+  if (Object.keys(traces).length > 0) storeFile(folder.fileOperations, `${JSON.stringify(traces)}\n`);
 }
 
 /** Returns no nodes if the run did not trace file operations. */
@@ -15,7 +16,7 @@ export function readFileOperations(folder: RunFolder): FileTraces {
 }
 
 export function writeSendKinds(folder: RunFolder, kinds: readonly SendKind[] | undefined): void {
-  if (kinds !== undefined) folder.write(folder.sends, `${JSON.stringify(kinds)}\n`);
+  if (kinds !== undefined) storeFile(folder.sends, `${JSON.stringify(kinds)}\n`);
 }
 
 export function readSendKinds({ sends }: RunFolder): readonly SendKind[] | undefined {

@@ -1,13 +1,10 @@
 /** A run writes to a *raw folder* outside the results until its secrets are hidden, so that nothing unfiltered is there if it is killed. */
 import {
   chmodSync,
-  cpSync,
   lstatSync,
-  mkdirSync,
   mkdtempSync,
   readdirSync,
   realpathSync,
-  renameSync,
   rmSync,
   statfsSync,
   statSync,
@@ -35,6 +32,8 @@ function canOthersEnter(folder: string): boolean {
   );
 }
 
+export const isInRawFolder = (path: string): boolean => /[\\/]\d+-raw\w{6}[\\/]/.test(path);
+
 /** Root's programs may run as other users. If none does, `XDG_CACHE_HOME` applies even where only root can enter it. */
 export function createRawFolder({ hasOtherUsers = true } = {}): string {
   let failure: unknown;
@@ -44,7 +43,7 @@ export function createRawFolder({ hasOtherUsers = true } = {}): string {
     try {
       prepare(parent);
       if (mustBeOpen && parent === cacheFolder('running') && !openCache(parent)) continue;
-      return realpathSync(mkdtempSync(join(parent, `${process.pid}-`)));
+      return realpathSync(mkdtempSync(join(parent, `${process.pid}-raw`)));
     } catch (error) {
       failure = error;
     }
@@ -105,68 +104,5 @@ export function removeRawFolder(folder: string): void {
     rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
   } catch {
     // A node has left something that cannot be removed, which must not cost the run its verdict.
-  }
-}
-
-/**
- * Moves what `from` holds into the folder `to`, the smallest files first. If something does not fit, it still stores all else
- * that does, leaves `from` complete, and throws the first error.
- */
-export function moveEntries(from: string, to: string, isWanted = (_name: string) => true): void {
-  const renamed: (readonly [from: string, to: string])[] = [];
-  const errors: unknown[] = [];
-  const move = (source: string, target: string, names: readonly string[]): void => {
-    const entries = names.map((name) => {
-      const stats = lstatSync(join(source, name));
-      return { name, stats, size: stats.isDirectory() ? Number.MAX_VALUE : stats.size };
-    });
-    for (const { name, stats } of entries.sort((a, b) => a.size - b.size)) {
-      const paths = [join(source, name), join(target, name)] as const;
-      try {
-        if (moveEntry(...paths) === 'renamed') renamed.push(paths);
-      } catch (error) {
-        errors.push(error);
-        if (stats.isDirectory())
-          attempt(() => {
-            mkdirSync(paths[1], stats.mode);
-            move(...paths, readdirSync(paths[0]));
-          });
-      }
-    }
-  };
-
-  move(from, to, readdirSync(from).filter(isWanted));
-  if (errors.length === 0) return;
-  for (const [source, target] of renamed) attempt(() => renameSync(target, source));
-  throw errors[0];
-}
-
-function attempt(step: () => void): void {
-  try {
-    step();
-  } catch {
-    // The failure that led here is the one to report.
-  }
-}
-
-/** Like `renameSync`, also between file systems. There, it copies, and the caller removes `from`. */
-export function moveEntry(from: string, to: string): 'renamed' | 'copied' {
-  try {
-    renameSync(from, to);
-    return 'renamed';
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'EXDEV') throw error;
-    const draft = join(to, '..', `.running-${process.pid}-${basename(to)}`);
-    const filter = (path: string): boolean => {
-      const stats = lstatSync(path);
-      return stats.isFile() || stats.isDirectory() || stats.isSymbolicLink();
-    };
-    try {
-      cpSync(from, draft, { recursive: true, verbatimSymlinks: true, preserveTimestamps: true, filter });
-      renameSync(draft, to);
-      return 'copied';
-    } finally {
-      rmSync(draft, { recursive: true, force: true });
-    }
   }
 }

@@ -1,13 +1,14 @@
 /** `requests.json` has the names and outcomes of a service's requests, without their contents. Only a run that is not valid keeps it. */
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { LoggedRequest, RequestLogContents } from '../../nemesis/moments/requests.ts';
 import { isSafeFile } from './run-files.ts';
+import { storeFile } from './writer/files.ts';
 
 const fileIn = (folder: string): string => join(folder, 'requests.json');
 
 export function writeRequests(folder: string, { requests }: RequestLogContents): void {
-  writeFileSync(fileIn(folder), JSON.stringify(requests));
+  storeFile(fileIn(folder), JSON.stringify(requests));
 }
 
 /** Returns no requests if the file is missing or damaged. */

@@ -28,7 +28,7 @@ test('a run is stored in <out>/<plan>/<time>-<seed>, and `latest` points to it',
 
 test('a second run in the same second gets its own folder', () => {
   const first = createRunFolder(resultsFolder, 'raft-kv', 42, startTime);
-  first.write(first.verdict, 'the first');
+  writeFileSync(first.verdict, 'the first');
   const second = createRunFolder(resultsFolder, 'raft-kv', 42, startTime);
   expect(second.path).not.toBe(first.path);
   expect(readFileSync(first.verdict, 'utf8')).toBe('the first');

@@ -5,7 +5,7 @@ import { wasRecordedByRun } from '../../history/run-folder.ts';
 import { SetupError } from '../../platform/node/setup-error.ts';
 import { METADATA_FILE, rejectNewerFormat } from './about-run.ts';
 import { makeFolder } from '../../platform/os/make-folder.ts';
-import { replaceFileAtomically, unsafeFileReason } from './run-files.ts';
+import { unsafeFileReason } from './run-files.ts';
 
 /** The name of the message log, which is next to the history. */
 export const MESSAGES_FILE = 'messages.jsonl';
@@ -72,11 +72,6 @@ export class RunFolder {
   /** Removes the nodes' data and keeps their logs. */
   dropData(nodes: readonly string[]): void {
     for (const node of nodes) rmSync(join(this.nodes, node, 'data'), { recursive: true, force: true });
-  }
-
-  /** Writes a file completely or not at all. Throws file system errors. */
-  write(file: string, text: string): void {
-    replaceFileAtomically(file, text);
   }
 }
 

@@ -10,7 +10,9 @@ import {
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { findSeedFolder, isShrunkFolder, keepFolder } from './seed-folders.ts';
+import { findSeedFolder, isShrunkFolder } from './seed-folders.ts';
+import { keepFolder } from './writer/folders.ts';
+import { Secrets } from '../secrets/secrets.ts';
 
 let parent: string;
 beforeEach(() => void (parent = realpathSync(mkdtempSync(join(tmpdir(), 'faultline-seeds-')))));
@@ -22,7 +24,12 @@ function keep(content: string, meanwhile = (_destination: string): void => undef
   const draft = mkdtempSync(join(parent, '.running-'));
   writeFileSync(join(draft, 'command.json'), content);
   const { path, isNew } = keepFolder(
-    { path: draft, complete: meanwhile, isSameAs: (earlier) => contentOf(earlier) === content },
+    {
+      path: draft,
+      secrets: new Secrets(),
+      complete: meanwhile,
+      isSameAs: (earlier) => contentOf(earlier) === content,
+    },
     join(parent, 'seed-7'),
   );
   expect(contentOf(path)).toBe(content);

@@ -5,52 +5,19 @@
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { recordHolderOf } from '../migrations/seeds.ts';
-import { moveEntry } from './raw-folders.ts';
 
 export const COMMAND_FILE = 'command.json';
 /** The name of the folder, inside that of a seed, with the seed's shrunk run. */
 export const SHRUNK_FOLDER = 'shrunk';
 
-export interface KeptFolder {
-  readonly path: string;
-  /** False if an earlier folder already held the same run. */
-  readonly isNew: boolean;
-}
-
-interface Draft {
-  /** The caller removes it if it is still there. */
-  readonly path: string;
-  /** Writes the files that depend on where the folder will be. */
-  complete(destination: string): void;
-  isSameAs(earlier: string): boolean;
-}
-
-const numbered = (first: string, number: number): string => (number === 1 ? first : `${first}.${number}`);
+export const numbered = (first: string, number: number): string =>
+  number === 1 ? first : `${first}.${number}`;
 
 /** Returns the existing folders of the series that starts with `first`, oldest first. */
 export function folderSeries(first: string): readonly string[] {
   const folders: string[] = [];
   while (existsSync(numbered(first, folders.length + 1))) folders.push(numbered(first, folders.length + 1));
   return folders;
-}
-
-/** Moves a draft to the first free name of the series that starts with `first`, unless the series has the same run. */
-export function keepFolder(draft: Draft, first: string): KeptFolder {
-  const realFirst = join(realpathSync(dirname(first)), basename(first));
-  for (let number = 1; ; number++) {
-    const path = numbered(first, number);
-    draft.complete(numbered(realFirst, number));
-    try {
-      if (!existsSync(path)) {
-        moveEntry(draft.path, path);
-        return { path, isNew: true };
-      }
-    } catch (error) {
-      // Another command may have taken the name meanwhile.
-      if (!existsSync(path)) throw error;
-    }
-    if (draft.isSameAs(path)) return { path, isNew: false };
-  }
 }
 
 /** Returns the folder of the seed that `path` names: the folder itself, a file in it, or the `.log` of `go-test`. */

@@ -3,17 +3,15 @@ import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { z } from 'zod';
 import { withForwardSlashes } from '../../platform/text/paths.ts';
-import { isInside, isSafeFile, replaceFile } from './run-files.ts';
+import { isInside, isSafeFile } from './run-files.ts';
+import { storeJson } from './writer/files.ts';
 
 const SHRUNK_RUNS_FILE = 'shrunk.json';
 
 export function addShrunkRun(original: string, shrunk: string): void {
   const path = withForwardSlashes(relative(realpathSync(original), realpathSync(shrunk)));
   try {
-    replaceFile(
-      join(original, SHRUNK_RUNS_FILE),
-      `${JSON.stringify([...readShrunkRuns(original), path], null, 2)}\n`,
-    );
+    storeJson(join(original, SHRUNK_RUNS_FILE), [...readShrunkRuns(original), path]);
   } catch {
     // The original run may be read-only, and shrinking has succeeded without the link.
   }

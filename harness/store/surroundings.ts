@@ -6,7 +6,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { RESTORED_VARIABLES } from '../../tracer/index.ts';
-import { isSafeFile, replaceFile } from './run-files.ts';
+import { isSafeFile } from './run-files.ts';
+import { storeJson } from './writer/files.ts';
 
 const SURROUNDINGS_FILE = 'surroundings.json';
 
@@ -44,7 +45,7 @@ export type Surroundings = z.infer<typeof surroundingsSchema>;
 export type RecordedProject = NonNullable<Surroundings['project']>;
 
 export function writeSurroundings(folder: string, surroundings: Surroundings): void {
-  replaceFile(join(folder, SURROUNDINGS_FILE), `${JSON.stringify(surroundings, null, 2)}\n`);
+  storeJson(join(folder, SURROUNDINGS_FILE), surroundings);
 }
 
 /** Returns undefined if the run folder has no such file, or if it is unreadable. */

@@ -4,7 +4,8 @@ import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { causeSchema } from './cause.ts';
-import { isSafeFile, replaceFileAtomically } from './run-files.ts';
+import { isSafeFile } from './run-files.ts';
+import { storeJson } from './writer/files.ts';
 
 export const WHY_FILE = 'why.json';
 
@@ -224,8 +225,7 @@ export const earlierWhyFile = (signature: string): string =>
 export function saveWhy(folder: string, report: WhyReport): boolean {
   const { signature } = report.finding;
   if (report.interrupted && readWhy(folder, signature)?.interrupted === false) return false;
-  const write = (name: string, saved: WhyReport): void =>
-    replaceFileAtomically(join(folder, name), `${JSON.stringify(saved, null, 2)}\n`);
+  const write = (name: string, saved: WhyReport): void => storeJson(join(folder, name), saved);
   const previous = readWhy(folder);
   if (previous !== undefined && previous.finding.signature !== signature)
     write(earlierWhyFile(previous.finding.signature), previous);

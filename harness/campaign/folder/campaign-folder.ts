@@ -7,7 +7,6 @@ import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { KnownSignatures } from '../../judge/findings/known.ts';
 import { makeFolder } from '../../../platform/os/make-folder.ts';
-import { replaceFileAtomically } from '../../store/run-files.ts';
 import type { CampaignReport } from '../report/report.ts';
 import { saveCorpus } from './corpus-file.ts';
 import { REPORT_NAME } from './find-campaigns.ts';
@@ -15,6 +14,7 @@ import { Journal } from './journal.ts';
 import { lock, unlock } from './lock.ts';
 import { EARLIER_CORPUS_FILE, type CampaignStart } from './start.ts';
 import { faultlineBuild } from '../../run/plan/environment.ts';
+import { storeJson } from '../../store/writer/files.ts';
 
 export interface FinishedCampaign {
   readonly report: CampaignReport;
@@ -65,7 +65,7 @@ export class CampaignFolder {
   }
 
   saveReport(report: object): void {
-    replaceFileAtomically(join(this.ensureCreated(), REPORT_NAME), `${JSON.stringify(report, null, 2)}\n`);
+    storeJson(join(this.ensureCreated(), REPORT_NAME), report);
   }
 
   /**

@@ -6,7 +6,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { signatureOf } from '../../judge/findings/finding.ts';
-import { isSafeFile, replaceFileAtomically } from '../../store/run-files.ts';
+import { isSafeFile } from '../../store/run-files.ts';
+import { storeFile } from '../../store/writer/files.ts';
 
 export const CORPUS_FILE = 'corpus.json';
 /** A changed program runs a seed in another order, so one case is a weak test of a finding. */
@@ -40,7 +41,7 @@ export type SavedCorpus = z.infer<typeof corpusSchema>;
 export type SavedFinding = SavedCorpus['findings'][number];
 
 export function saveCorpus(folder: string, corpus: SavedCorpus, name = CORPUS_FILE): void {
-  replaceFileAtomically(join(folder, name), `${JSON.stringify(corpus)}\n`);
+  storeFile(join(folder, name), `${JSON.stringify(corpus)}\n`);
 }
 
 /** Returns undefined if the file is missing or damaged. */

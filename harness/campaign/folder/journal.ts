@@ -3,7 +3,7 @@
  * is deterministic given the same outcomes, so a killed one resumes by replaying its journal. An overnight campaign writes
  * gigabytes, so the journal is read in chunks as cases are requested.
  */
-import { appendFileSync, rmSync, statSync, truncateSync } from 'node:fs';
+import { rmSync, statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
 import { setImmediate } from 'node:timers/promises';
@@ -11,8 +11,10 @@ import { z } from 'zod';
 import { readChunksSync } from '../../../history/chunks.ts';
 import type { Judged, Outcome } from '../../run/subject.ts';
 import type { InputDigests } from '../../store/inputs.ts';
-import { isSafeFile, replaceFile } from '../../store/run-files.ts';
+import { isSafeFile } from '../../store/run-files.ts';
 import { tryParseJson } from '../../../history/json.ts';
+import { secretsOfResults, type Secrets } from '../../secrets/secrets.ts';
+import { appendLines, storeFile } from '../../store/writer/files.ts';
 
 const JOURNAL_FILE = 'campaign.jsonl';
 
@@ -48,6 +50,7 @@ export class Journal {
   /** The same for all cases so far. A file that has had several contents has an empty digest. */
   readonly allInputs = new Map<string, string>();
   readonly #file: string;
+  readonly #secrets: Secrets;
   readonly #now: () => number;
   readonly #openedAt: number;
   readonly #unreadEntries: Iterator<JournalEntry>;
@@ -61,6 +64,7 @@ export class Journal {
     this.folder = folder;
     this.head = head;
     this.#file = join(folder, JOURNAL_FILE);
+    this.#secrets = secretsOfResults(folder);
     let bytes = 0;
     for (const line of readCompleteLines(this.#file)) {
       if (bytes > 0) {
@@ -82,7 +86,7 @@ export class Journal {
   }
 
   static begin(folder: string, head: JournalHeader, now?: () => number): Journal {
-    replaceFile(join(folder, JOURNAL_FILE), `${JSON.stringify(head)}\n`);
+    storeFile(join(folder, JOURNAL_FILE), `${JSON.stringify(head)}\n`);
     return new Journal(folder, head, now);
   }
 
@@ -114,7 +118,9 @@ export class Journal {
     // A run that was cut short may have a verdict, but not that of the whole run.
     if (outcome.kind === 'aborted' || signal.aborted) return outcome;
     const elapsed = Math.round(this.elapsedMs + this.#now() - this.#openedAt);
-    appendFileSync(this.#file, `${JSON.stringify([index, outcome, elapsed] satisfies JournalEntry)}\n`);
+    appendLines(this.#file, `${JSON.stringify([index, outcome, elapsed] satisfies JournalEntry)}\n`, {
+      secrets: this.#secrets,
+    });
     this.#hasAppended = true;
     this.#addInputs(outcome);
     return outcome;

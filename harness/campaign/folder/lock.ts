@@ -3,7 +3,8 @@ import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { readProcessState, startTime } from '../../../platform/os/process-table.ts';
-import { isSafeFile, replaceFile } from '../../store/run-files.ts';
+import { isSafeFile } from '../../store/run-files.ts';
+import { storeFile } from '../../store/writer/files.ts';
 
 const LOCK_FILE = 'campaign.lock';
 
@@ -11,7 +12,7 @@ const LOCK_FILE = 'campaign.lock';
 const lockText = (pid: number): string => `${pid} ${startTime(pid)} ${hostname()}\n`;
 
 export function lock(folder: string): void {
-  replaceFile(join(folder, LOCK_FILE), lockText(process.pid));
+  storeFile(join(folder, LOCK_FILE), lockText(process.pid));
 }
 
 export function unlock(folder: string): void {

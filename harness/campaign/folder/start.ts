@@ -10,6 +10,7 @@ import { CORPUS_FILE, readCorpus, type SavedCorpus } from './corpus-file.ts';
 import { Journal, type JournalHeader } from './journal.ts';
 import { hasLock, lockOwner } from './lock.ts';
 import { faultlineBuild } from '../../run/plan/environment.ts';
+import { secretsOfResults } from '../../secrets/secrets.ts';
 
 /** The copy of the corpus from which a campaign started, for `--resume`. */
 export const EARLIER_CORPUS_FILE = 'earlier-corpus.json';
@@ -90,8 +91,13 @@ function isUnfinished(folder: string): boolean {
   return /^ *\{?"interrupted": ?true/m.test(readFileSync(report, 'utf8'));
 }
 
-function differencesFrom(head: JournalHeader, { identity, seed = head.seed }: StartRequest): string[] {
-  const now: Record<string, unknown> = { Faultline: faultlineBuild(), 'the seed': seed, ...identity };
+function differencesFrom(
+  head: JournalHeader,
+  { identity, parent, seed = head.seed }: StartRequest,
+): string[] {
+  // The journal was stored through the filter.
+  const shown = secretsOfResults(parent).hideIn(identity);
+  const now: Record<string, unknown> = { Faultline: faultlineBuild(), 'the seed': seed, ...shown };
   const before: Record<string, unknown> = {
     Faultline: head.faultline,
     'the seed': head.seed,

@@ -1,9 +1,10 @@
 /** Tracks coverage across campaigns, with one JSON line per campaign in a file that can be committed. */
-import { appendFileSync, existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { z } from 'zod';
 import { isSimulator } from '../../hosts/registry.ts';
 import { packageVersion } from '../../run/plan/environment.ts';
 import type { CampaignReport } from './report.ts';
+import { appendLines } from '../../store/writer/files.ts';
 
 const lineSchema = z.object({
   date: z.string(),
@@ -57,7 +58,7 @@ export function addToTrend(file: string, report: CampaignReport, now: Date, shar
   };
   const end = text.includes('\r\n') ? '\r\n' : '\n';
   const isOpen = text !== '' && !text.endsWith('\n');
-  appendFileSync(file, `${isOpen ? end : ''}${JSON.stringify(line)}${end}`);
+  appendLines(file, `${isOpen ? end : ''}${JSON.stringify(line)}${end}`, { format: 'json' });
   return {
     line,
     previousLine,

@@ -12,8 +12,9 @@ import { packageVersion } from '../../run/plan/environment.ts';
 import { makeFolder } from '../../../platform/os/make-folder.ts';
 import { migrateShard } from '../../migrations/campaigns.ts';
 import { FORMAT_VERSION } from '../../store/format.ts';
-import { replaceFile, unsafeFileReason } from '../../store/run-files.ts';
+import { unsafeFileReason } from '../../store/run-files.ts';
 import { runVerdictSchema } from '../../store/verdict.ts';
+import { storeJson } from '../../store/writer/files.ts';
 
 const SHARDS_FOLDER = 'shards';
 
@@ -80,7 +81,7 @@ export function saveShard(resultsFolder: string, record: Omit<ShardRecord, 'form
   makeFolder(join(resultsFolder, SHARDS_FOLDER));
   const name = `${campaign.command}-${digest(JSON.stringify(campaign)).slice(0, 8)}-${shard}-of-${campaign.of}.json`;
   const file = join(resultsFolder, SHARDS_FOLDER, name);
-  replaceFile(file, `${JSON.stringify({ format: FORMAT_VERSION, ...record }, null, 2)}\n`);
+  storeJson(file, { format: FORMAT_VERSION, ...record });
   return file;
 }
 

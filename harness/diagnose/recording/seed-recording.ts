@@ -7,7 +7,7 @@ import { digestOfSources } from '../../run/command/sources.ts';
 import { isSameFailure } from '../../run/runners/findings/crash-sites.ts';
 import type { StoredSeed, SeedJudgement } from '../../run/stored-seed.ts';
 import { makeFolder } from '../../../platform/os/make-folder.ts';
-import { SHRUNK_FOLDER, type KeptFolder } from '../../store/seed-folders.ts';
+import { SHRUNK_FOLDER } from '../../store/seed-folders.ts';
 import type {
   BranchableCase,
   HoldListAccessors,
@@ -18,6 +18,7 @@ import type {
   FindingOutcome,
 } from './recording.ts';
 import type { Finding } from '../../judge/findings/finding.ts';
+import type { KeptFolder } from '../../store/writer/folders.ts';
 
 export interface SeedCase extends BranchableCase {
   readonly holds: HoldOptions | undefined;

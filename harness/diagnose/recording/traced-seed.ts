@@ -174,7 +174,7 @@ export function tracedSeedRecording(seed: StoredSeed, summary: TracerSummary): S
         const keep = async (run: TracedRun): Promise<RecordedRerun> => {
           if (request.purpose !== 'nearby') await unwindDumps(run.folder);
           const judged = judge(run);
-          const kept = keptRerun(keepSeed(run.folder, first, { ...command, settings }, runs.surroundings));
+          const kept = keptRerun(keepSeed(run.folder, first, { ...command, settings }, runs));
           shareBuild(command.argv, folder, kept.folder);
           const schedule = compareRuns(folder, kept.folder);
           const hasSameFindings =

@@ -18,7 +18,7 @@ import {
 } from '../../run/go/wasm/instances.ts';
 import { keepInstance, keepModule, moduleNameOf, summaryOf } from '../../run/go/wasm/kept-instance.ts';
 import { judgeTest, type StoredSeed } from '../../run/stored-seed.ts';
-import { withheldHere } from '../../store/writer.ts';
+import { withheldHere } from '../../store/writer/files.ts';
 import type { Rerun, RerunComparison } from './recording.ts';
 import {
   seedOutcome,

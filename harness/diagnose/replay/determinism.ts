@@ -1,7 +1,7 @@
 /** Runs a plan in several processes, and compares the histories byte for byte. */
 import { execa } from 'execa';
 import { createHash } from 'node:crypto';
-import { existsSync, realpathSync, writeFileSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { readRunChunksSync } from '../../../history/chunks.ts';
 import { compareRuns, type Comparison } from '../../../tracer/index.ts';
@@ -10,6 +10,7 @@ import { stringifyPlan, type Plan } from '../../plan/index.ts';
 import { firstDivergence, type Divergence } from '../../run/plan/divergence.ts';
 import { RunFolder } from '../../store/run-folder.ts';
 import { createScratch } from '../recording/scratch.ts';
+import { storeFile } from '../../store/writer/files.ts';
 
 export interface HistoryDigest {
   readonly sha256: string;
@@ -43,7 +44,7 @@ export async function repeatPlan(
   try {
     // Save the resolved plan, so that all runs use the same seed even if it was random.
     const planFile = join(scratch, 'plan.yaml');
-    writeFileSync(planFile, stringifyPlan(plan));
+    storeFile(planFile, stringifyPlan(plan));
     const runs: (HistoryDigest & { readonly folder: RunFolder })[] = [];
     while (runs.length < times) {
       const out = join(scratch, String(runs.length));

@@ -1,5 +1,4 @@
 /** Shrinks a simulated run that a search has recorded. */
-import { writeFileSync } from 'node:fs';
 import type { KnownSignatures } from '../../judge/findings/known.ts';
 import { formatProblems, loadCatalogue, loadPlan, type Catalogue, type Plan } from '../../plan/index.ts';
 import type { RunOutcome } from '../../run/plan/run.ts';
@@ -8,6 +7,7 @@ import { RunFolder } from '../../store/run-folder.ts';
 import { shrinkFirstFailing } from './first-failing.ts';
 import type { RecordedShrink } from './record.ts';
 import { FINDING_SHRINK_LIMITS } from './limits.ts';
+import { storeJson } from '../../store/writer/files.ts';
 
 export interface FoundRun {
   readonly folder: string;
@@ -53,7 +53,7 @@ export async function nameSourceLines(run: RunOutcome, signal: AbortSignal): Pro
   const { withSourceLines } = await import('../../run/plan/source/locate.ts');
   const named = await withSourceLines({ plan, history: folder.history, signal }, checks, explanation);
   const verdict = { ...run.verdict, explanation: named };
-  writeFileSync(folder.verdict, `${JSON.stringify(verdict, null, 2)}\n`);
+  storeJson(folder.verdict, verdict);
   return { ...run, verdict };
 }
 

@@ -17,6 +17,7 @@ import { buildShrinkReport, type ShrinkReport } from './report.ts';
 import type { ShrinkResult } from './shrink.ts';
 import { matchingFinding, violationText } from '../recording/same-failure.ts';
 import { withRequestLines } from './request-lines.ts';
+import { storeJson } from '../../store/writer/files.ts';
 
 export interface RecordOptions {
   /** The parent directory of run folders. */
@@ -51,7 +52,7 @@ export async function recordShrunkRun(shrunk: ShrinkResult, options: RecordOptio
     options.onConfirming,
   );
   const report = { ...buildShrinkReport(shrunk), ...(confirmation && { confirmation }) };
-  folder.write(folder.shrink, `${JSON.stringify(report, null, 2)}\n`);
+  storeJson(folder.shrink, report);
   return { ...(await withRequestLines(recording, shrunk.smallestRun.plan, resultsFolder, signal)), report };
 }
 
@@ -69,7 +70,7 @@ async function rerunAndRecord(
   });
   const folder = new RunFolder(outcome.folder);
   const report = buildShrinkReport(shrunk);
-  folder.write(folder.shrink, `${JSON.stringify(report, null, 2)}\n`);
+  storeJson(folder.shrink, report);
   if (outcome.verdict.interrupted) return { ...outcome, report };
   const history = [...readHistory(folder.history)];
   if (matchingFinding(outcome.verdict, shrunk.violation) === undefined) {

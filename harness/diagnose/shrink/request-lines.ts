@@ -5,6 +5,7 @@ import type { Plan } from '../../plan/index.ts';
 import { runPlanWithoutChecking, type RunOutcome } from '../../run/plan/run.ts';
 import { readRequests } from '../../store/requests.ts';
 import { RunFolder } from '../../store/run-folder.ts';
+import { storeJson } from '../../store/writer/files.ts';
 
 /** Finding origins changes the schedule, so it takes a run of its own, and requests are matched by name. */
 export async function withRequestLines(
@@ -44,6 +45,6 @@ export async function withRequestLines(
     explanation: withCode(explanation, [{ kind: 'origins', byName: origins }]),
   };
   const folder = new RunFolder(outcome.folder);
-  folder.write(folder.verdict, `${JSON.stringify(verdict, null, 2)}\n`);
+  storeJson(folder.verdict, verdict);
   return { ...outcome, verdict };
 }

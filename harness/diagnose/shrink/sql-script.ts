@@ -11,6 +11,7 @@ import type { RunFolder } from '../../store/run-folder.ts';
 import { printableLine } from '../../../platform/text/printable.ts';
 import { plural } from '../../../platform/text/text.ts';
 import type { Plan } from '../../plan/index.ts';
+import { storeFile } from '../../store/writer/files.ts';
 
 export interface Reproducer {
   readonly file: string;
@@ -60,10 +61,10 @@ export async function shrinkToScript(
   ];
   const script = [...comments.map((line) => `-- ${line}`), ...scriptLines(result.script)];
   const file = join(folder.path, 'reproducer.sql');
-  folder.write(file, `${script.join('\n')}\n`);
+  storeFile(file, `${script.join('\n')}\n`);
   const system = await loadPlanSystem(plan.system);
   const hasSpec = isSqlSystem(system) && system.sql.client.dialect.name === 'postgres';
-  if (hasSpec) folder.write(join(folder.path, 'reproducer.spec'), isolationSpec(result.script));
+  if (hasSpec) storeFile(join(folder.path, 'reproducer.spec'), isolationSpec(result.script));
   const lines = [
     ...script.map((line) => printableLine(line)),
     '',

@@ -5,15 +5,15 @@
  * An entry also matches the findings that have it as an alias, so it may be *wide*: `stall: timeout`
  * matches a stall in any function. Some present signatures look like such an entry, and are written with `exact: true`.
  */
-import { existsSync, writeFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { isMap, isSeq, parseDocument, visit, type Document, type Node, type YAMLSeq } from 'yaml';
 import { z } from 'zod';
 import { traitsOfCheck } from '../../../checkers/catalogue.ts';
 import { readTextFile, TextEncodingError } from '../../../platform/node/text-file.ts';
-import { committedTextFilter } from '../../secrets/committed.ts';
 import type { SystemSettings } from '../../secrets/credentials.ts';
 import { exactMark, quotedSignature, signatureOf, type Finding } from './finding.ts';
 import { kindWithoutFunction } from '../../../checkers/run/crashes/crashing-function.ts';
+import { storeCommitted } from '../../store/writer/files.ts';
 
 export type KnownSignatures = ReadonlySet<string>;
 
@@ -114,15 +114,16 @@ const looksWide = ({ checker, kind }: Finding): boolean =>
 
 /** In a signature, `***` matches any word, so an entry does not depend on the variables that it hides. */
 function writeDocument(file: string, doc: Document, system: SystemSettings | undefined): void {
-  const hide = committedTextFilter(system);
-  visit(doc, {
-    Scalar(key, node) {
-      if (key === 'key' || typeof node.value !== 'string') return;
-      const [check = ''] = /^[\w-]+: /.exec(node.value) ?? [];
-      node.value = check + hide(node.value.slice(check.length));
-    },
+  storeCommitted(file, system, (hide) => {
+    visit(doc, {
+      Scalar(key, node) {
+        if (key === 'key' || typeof node.value !== 'string') return;
+        const [check = ''] = /^[\w-]+: /.exec(node.value) ?? [];
+        node.value = check + hide(node.value.slice(check.length));
+      },
+    });
+    return doc.toString({ lineWidth: 0 });
   });
-  writeFileSync(file, doc.toString({ lineWidth: 0 }));
 }
 
 function readDocument(file: string): Document {

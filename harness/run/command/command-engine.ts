@@ -208,7 +208,7 @@ export function commandEngine(
       }
       const saved = { ...command, cwd: process.cwd(), seed, settings };
       const locatedHolds = onOutput && readHolds(folder)?.held;
-      const { path } = keepSeed(folder, first, saved, runs.surroundings);
+      const { path } = keepSeed(folder, first, saved, runs);
       return {
         ...run,
         output: join(path, OUTPUT_FILE),

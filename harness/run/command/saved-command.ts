@@ -1,5 +1,5 @@
 /** What the folder of a failing seed of `exec` or `go-test` records, so that other commands can run the seed again. */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { z } from 'zod';
 import {
@@ -14,12 +14,15 @@ import { CRASH_FILE } from '../../store/crash.ts';
 import { locateProject, replaceFolderInPaths } from '../../store/project.ts';
 import { migrateCommand, recordHolderOf } from '../../migrations/seeds.ts';
 import { FORMAT_VERSION } from '../../store/format.ts';
-import { COMMAND_FILE, keepFolder, type KeptFolder } from '../../store/seed-folders.ts';
+import { COMMAND_FILE } from '../../store/seed-folders.ts';
 import { readSurroundings } from '../../store/surroundings.ts';
 import { keepBuild } from '../runners/build/build-store.ts';
 import { faultlineBuild } from '../plan/environment.ts';
 import type { CommandSurroundings } from '../plan/sandbox/surroundings.ts';
 import type { SeedSettings } from './traced-runs.ts';
+import type { Secrets } from '../../secrets/secrets.ts';
+import { storeFile } from '../../store/writer/files.ts';
+import { keepFolder, type KeptFolder } from '../../store/writer/folders.ts';
 
 const goTestSchema = z.object({
   /** The package's folder relative to the working directory, and its name among the results. */
@@ -85,7 +88,10 @@ export function keepSeed(
   draft: string,
   first: string,
   command: SavedCommand,
-  surroundings: Pick<CommandSurroundings, 'save'>,
+  {
+    surroundings,
+    secrets,
+  }: { readonly surroundings: Pick<CommandSurroundings, 'save'>; readonly secrets: Secrets },
 ): KeptFolder {
   const isSameFile = (earlier: string, name: string): boolean =>
     hashOfFile(join(earlier, name)) === hashOfFile(join(draft, name));
@@ -93,8 +99,9 @@ export function keepSeed(
   return keepFolder(
     {
       path: draft,
+      secrets,
       complete(destination) {
-        writeFileSync(join(draft, COMMAND_FILE), commandText(command, destination));
+        storeFile(join(draft, COMMAND_FILE), commandText(command, destination));
         surroundings.save(draft, destination);
       },
       isSameAs: (earlier) =>

@@ -26,7 +26,7 @@ import { runWithHoldFallback, type HoldDropReason } from './sound-run.ts';
 import type { FaultName } from '../../store/crash.ts';
 import { parseStartDate } from '../../plan/fields/start-date.ts';
 import { revealed } from '../../secrets/kept.ts';
-import { hideInRunFiles } from '../../secrets/run-files.ts';
+import { hideInRunFiles } from '../../store/writer/folders.ts';
 import { secretsOfCommand, type Secrets } from '../../secrets/secrets.ts';
 import { createRawFolder } from '../../store/raw-folders.ts';
 
@@ -219,7 +219,6 @@ export function createTracedRuns(
       save(folder, finalFolder) {
         surroundings.save(folder, finalFolder);
         files.save(folder, settings.keepWritten === true ? 'results' : 'cache');
-        hideInRunFiles(folder, secrets);
       },
     },
     run: (argv, seed, signal, use, { role, list, ...variation } = {}) =>

@@ -70,7 +70,7 @@ export class Recordings {
         folder,
         join(this.#parent, `seed-${seed}-${finding.checker}`),
         { ...this.#command, seed },
-        runs.surroundings,
+        runs,
       ).path;
     };
     const kept = await runner.withFolder((folder) =>

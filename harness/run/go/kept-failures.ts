@@ -1,11 +1,12 @@
 /** Stores the output of failing seeds, and compares a later run of the same seed with the stored one. */
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { z } from 'zod';
 import type { TestCase } from '../command/engine.ts';
 import { messagePattern } from '../command/message-pattern.ts';
 import { makeFolder } from '../../../platform/os/make-folder.ts';
 import type { TestRun } from './engine.ts';
+import { storeFile } from '../../store/writer/files.ts';
 
 const recordSchema = z.object({ build: z.string(), pattern: z.string(), schedule: z.string().optional() });
 
@@ -31,18 +32,18 @@ export class KeptFailures {
   save(run: TestRun): void {
     const stem = this.#basePath(run);
     makeFolder(join(this.#folder, run.test));
-    writeFileSync(this.outputFile(run), run.output);
+    storeFile(this.outputFile(run), run.output);
     if (run.findings.length === 0) return;
     const record = {
       build: this.#build,
       pattern: failureMessagePattern(run),
       schedule: run.schedule,
     };
-    writeFileSync(`${stem}.json`, `${JSON.stringify(record)}\n`);
+    storeFile(`${stem}.json`, `${JSON.stringify(record)}\n`);
     rmSync(`${stem}-files`, { recursive: true, force: true });
     for (const [path, content] of run.files) {
       makeFolder(`${stem}-files`);
-      writeFileSync(join(`${stem}-files`, posix.basename(path)), content);
+      storeFile(join(`${stem}-files`, posix.basename(path)), content);
     }
   }
 

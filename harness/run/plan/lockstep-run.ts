@@ -21,6 +21,7 @@ import {
   type SimulationOptions,
 } from './virtual-run.ts';
 import type { StdioNodeOptions } from './stdio-options.ts';
+import { storeJson } from '../../store/writer/files.ts';
 
 interface LockstepOptions extends Omit<
   SimulationOptions,
@@ -97,7 +98,7 @@ export async function recordInLockstep(
       nodeOptions,
       directory: folder.nodes,
     });
-    folder.write(folder.schedule, `${JSON.stringify(ending.schedule, null, 2)}\n`);
+    storeJson(folder.schedule, ending.schedule);
     return { interrupted: signal.aborted, seen: ending.onlineViolation };
   } catch (error) {
     fail(error);

@@ -44,6 +44,7 @@ import { recordTimeOrigin } from '../../store/about-run.ts';
 import { machineTime } from '../../../platform/os/node-log.ts';
 import { callsOtherKinds } from '../../plan/system/service.ts';
 import { writeRequests } from '../../store/requests.ts';
+import { storeJson } from '../../store/writer/files.ts';
 
 /** In virtual time no check waits for the history's file, and each flush wakes the driver. */
 const VIRTUAL_FLUSH_MS = 200;
@@ -143,7 +144,7 @@ export async function runInRealTime(
       );
       // In virtual time the machine's load has no effect, and recording the load would make every history different.
       if (!isVirtual) history.record(machine());
-      folder.write(folder.schedule, `${JSON.stringify(happened, null, 2)}\n`);
+      storeJson(folder.schedule, happened);
       writeSendKinds(folder, host.sendKinds?.());
       if (logsRequests) writeRequests(folder.path, host.logRequests!()!);
       writeFileOperations(folder, (await host.fileTraces?.()) ?? {});

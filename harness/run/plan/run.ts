@@ -35,6 +35,8 @@ import { experimentOf } from '../../plan/experiment-kind.ts';
 import { mapStrings, revealed } from '../../secrets/kept.ts';
 import { followUpCommands, safeCommands } from '../../store/follow-up-commands.ts';
 import type { StagedRun } from './staged-run.ts';
+import { secretsOf, type Secrets } from '../../secrets/secrets.ts';
+import { storeJson } from '../../store/writer/files.ts';
 
 export interface RunOutcome {
   readonly folder: string;
@@ -95,7 +97,7 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
         (await import('./races/scripts.ts')).saveRaceScripts(revealed(plan), run.folder, judged);
       await tidyFolder(plan, run.folder, judged, options);
       // The verdict is among the small files, which move first.
-      saveVerdict(staged.raw, verdictIn(staged.stored, safeCommands(written)));
+      storeJson(staged.raw.verdict, verdictIn(staged.stored, safeCommands(written)));
     } catch (error) {
       // None of this is needed to store the run, and the results may have room.
       if (!isDiskFull(error)) throw error;
@@ -114,7 +116,7 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
       return { folder: staged.raw, verdict: verdictIn(staged.raw, reruns), unstored: error };
     }
   });
-  return publish(finished, options);
+  return publish(finished, secretsOf(plan), options);
 }
 
 interface FinishedRun {
@@ -123,9 +125,6 @@ interface FinishedRun {
   /** Set if the run is still in its raw folder. */
   readonly unstored?: Error;
 }
-
-const saveVerdict = (folder: RunFolder, verdict: RunVerdict): void =>
-  folder.write(folder.verdict, `${JSON.stringify(verdict, null, 2)}\n`);
 
 async function loadInvariants(plan: Plan): Promise<SystemInvariants | undefined> {
   if (!plan.checks.includes('invariants')) return undefined;
@@ -153,15 +152,17 @@ async function tidyFolder(
 /** Announces the verdict before any failure to store it. Such a failure ends a run that passes, but does not hide a violation. */
 async function publish(
   { folder, verdict, unstored }: FinishedRun,
+  secrets: Secrets,
   { confirm, onEvent }: RunOptions,
 ): Promise<RunOutcome> {
   let failure: unknown = unstored;
   try {
     if (unstored === undefined) {
-      saveVerdict(folder, verdict);
+      storeJson(folder.verdict, verdict, { secrets });
       // The second run reads the saved verdict, which then gains its result.
       const reproduced = await confirm?.(folder.path, verdict);
-      if (reproduced !== undefined) saveVerdict(folder, Object.assign(verdict, { reproduced }));
+      if (reproduced !== undefined)
+        storeJson(folder.verdict, Object.assign(verdict, { reproduced }), { secrets });
     }
   } catch (error) {
     failure = error;

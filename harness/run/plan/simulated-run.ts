@@ -1,5 +1,5 @@
 /** Executes a simulated run and records it in the run folder. */
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { NODE_LOG } from '../../../checkers/run/crashes/log-lines.ts';
 import { CLIENTS } from '../../../nemesis/host.ts';
@@ -19,6 +19,7 @@ import type { RunExecutor } from './executor.ts';
 import { runSimulation } from './simulation.ts';
 import type { Kill } from '../../judge/story/facts.ts';
 import type { SeenViolation } from '../../judge/online/online-protocol.ts';
+import { storeFile, storeJson } from '../../store/writer/files.ts';
 
 /** Size limits of a node's log and of the trace, in characters. */
 const MAX_LOG_CHARS = 64 * 1024 * 1024;
@@ -87,7 +88,7 @@ export const simulationExecutor: RunExecutor = async (plan, folder, options) => 
       },
     });
     ({ onlineViolation: seenViolation } = ending);
-    folder.write(folder.schedule, `${JSON.stringify(ending.schedule, null, 2)}\n`);
+    storeJson(folder.schedule, ending.schedule);
   } catch (error) {
     fail(error);
   } finally {
@@ -119,7 +120,7 @@ function writeDisks(host: SimHost, folder: RunFolder): void {
     for (const [index, file] of disk.list().entries()) {
       // A node can use any string as a file name, so replace names that are unsafe on a real file system.
       const name = /^[\w.-]{1,100}$/.test(file) && !file.startsWith('.') ? file : `file-${index}`;
-      writeFileSync(join(data, name), disk.read(file)!);
+      storeFile(join(data, name), disk.read(file)!);
     }
 
     for (const { file, inode } of usedVolume?.writtenFiles() ?? []) {
@@ -129,7 +130,7 @@ function writeDisks(host: SimHost, folder: RunFolder): void {
       );
       if (disk.list().includes(file.split('/')[0]!)) continue;
       mkdirSync(dirname(path), { recursive: true });
-      writeFileSync(path, inode.bytes);
+      storeFile(path, inode.bytes);
     }
   }
 }

@@ -1,13 +1,12 @@
 /** Starts the SQL server of a plan without faults or clients, and performs a task on it. */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { chmod } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import type { Plan } from '../../plan/index.ts';
 import type { SqlResults, SqlTask } from '../sql/task.ts';
 import { RunFolder } from '../../store/run-folder.ts';
 import { sandboxExecutor } from './sandbox/sandboxed-run.ts';
 import { revealed } from '../../secrets/kept.ts';
+import { createRawFolder } from '../../store/raw-folders.ts';
 
 export interface TaskOutcome<Result> {
   /** Undefined if the task was interrupted before it had a result. */
@@ -22,7 +21,7 @@ export async function runSqlTask<Task extends SqlTask>(
   task: Task,
   signal: AbortSignal,
 ): Promise<TaskOutcome<SqlResults[Task['kind']]>> {
-  const folder = new RunFolder(mkdtempSync(join(tmpdir(), 'faultline-sql-')));
+  const folder = new RunFolder(createRawFolder());
   const { schedule: _, ...unscheduled } = revealed(plan);
   let release = plan.system.name;
   try {

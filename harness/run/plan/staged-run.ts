@@ -1,12 +1,10 @@
 /** Records a run in a raw folder, and moves its files to its folder among the results once they are safe. */
-import { appendFileSync, chmodSync, closeSync, existsSync, openSync, rmSync, writeFileSync } from 'node:fs';
-import { basename, join, relative } from 'node:path';
-import { compressBlock, createContentReader } from '../../../history/blocks.ts';
-import { formatPath, withForwardSlashes } from '../../../platform/text/paths.ts';
-import { hashOfFile, saveBlob } from '../../../tracer/index.ts';
-import { findDataWithSecrets, hideInHistory, hideInRunFiles } from '../../secrets/run-files.ts';
+import { chmodSync, closeSync, existsSync, openSync, rmSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { createContentReader } from '../../../history/blocks.ts';
+import { formatPath } from '../../../platform/text/paths.ts';
 import type { Secrets } from '../../secrets/secrets.ts';
-import { createRawFolder, moveEntries, removeRawFolder } from '../../store/raw-folders.ts';
+import { createRawFolder, removeRawFolder } from '../../store/raw-folders.ts';
 import { RunFolder } from '../../store/run-folder.ts';
 import {
   describeKeptRun,
@@ -15,8 +13,9 @@ import {
   isDiskFull,
   StorageError,
 } from '../../store/storage-error.ts';
+import { filterFolder } from '../../store/writer/folders.ts';
+import { appendLines, storeFile } from '../../store/writer/files.ts';
 
-const WITHHELD_FILE = 'withheld.txt';
 const COPY_INTERVAL_MS = 500;
 const MAX_COPIED_BYTES = 4 * 1024 * 1024;
 
@@ -53,8 +52,8 @@ export class StagedRun {
 
   /** Writes a file that holds no secret, and that a killed run needs too. */
   writeInput(name: 'metadata' | 'plan', text: string): void {
-    this.stored.write(this.stored[name], text);
-    writeFileSync(this.raw[name], text);
+    storeFile(this.stored[name], text);
+    storeFile(this.raw[name], text);
   }
 
   /** Makes the paths in a message lead to where the files will be. */
@@ -72,10 +71,9 @@ export class StagedRun {
     try {
       // It takes room that the whole history needs, and `check` would pass it for the run if that does not fit.
       if (this.#copied.file !== '') this.#removeCopy();
-      hideInRunFiles(this.raw.path, this.#secrets);
-      this.#withholdData();
+      const moveInto = filterFolder(this.raw.path, this.#secrets);
       isFiltered = true;
-      moveEntries(this.raw.path, this.stored.path, (name) => name !== basename(this.raw.plan));
+      moveInto(this.stored.path, (name) => name !== basename(this.raw.plan));
     } catch (cause) {
       const failure = describeStorageFailure(cause, isFiltered ? 'stored' : 'raw', this.#folders);
       throw new StorageError(`${failure}; ${describeKeptRun(this.#folders, isFiltered)}`, { cause });
@@ -107,19 +105,6 @@ export class StagedRun {
     return wasRunning;
   }
 
-  #withholdData(): void {
-    const lines = findDataWithSecrets(this.raw.path, this.#secrets).map((file) => {
-      const sha256 = hashOfFile(file);
-      const copy = sha256 && saveBlob(file, sha256);
-      rmSync(file);
-      return `${withForwardSlashes(relative(this.raw.path, file))}: ${copy ?? 'not kept'}\n`;
-    });
-    const heading =
-      'These files may hold a secret, so they are in the cache of the machine that made the run:\n';
-    if (lines.length > 0)
-      writeFileSync(join(this.raw.path, WITHHELD_FILE), this.#secrets.hide(heading + lines.join('')));
-  }
-
   /** Lets `check` judge a run that is in progress or was killed. Unlike a log, a line of the history is safe as soon as it is filtered. */
   #copyHistory(): void {
     const { history } = this.raw;
@@ -133,11 +118,7 @@ export class StagedRun {
       }
       const lines = readLines((fd = openSync(history, 'r')), this.#copied.bytes);
       if (lines.length === 0) return;
-      const shown = hideInHistory(lines, this.#secrets);
-      appendFileSync(
-        join(this.stored.path, this.#copied.file),
-        history.endsWith('.gz') ? compressBlock(shown) : shown,
-      );
+      appendLines(join(this.stored.path, this.#copied.file), lines, { secrets: this.#secrets });
       this.#copied.bytes += lines.length;
     } catch {
       // The whole history replaces this copy, and a failure is reported then.

@@ -2,7 +2,7 @@
  * Reads what test runners reported in a run, from the run's folder alone. `tests.json` there has what the output does not
  * say: the runner that the command started, and the answers of the sources.
  */
-import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { z } from 'zod';
@@ -15,6 +15,7 @@ import { TestReport, type Line } from './runner.ts';
 import { runnerOf, RUNNERS } from './runners.ts';
 import { hasSilentRunner } from './silent-runners.ts';
 import { Sources } from './sources.ts';
+import { storeJson } from '../../store/writer/files.ts';
 
 const CONTEXT_FILE = 'tests.json';
 const MAX_LINE_LENGTH = 1000;
@@ -88,7 +89,7 @@ export function testContextWriter(
       for (const { failures, retries } of readReports(run, runner, sources).reports)
         for (const failure of [...failures, ...retries]) sources.locate(failure);
     const context = { runner, sources: Object.fromEntries(sources.answers) };
-    writeFileSync(join(run.folder, CONTEXT_FILE), `${JSON.stringify(context, null, 2)}\n`);
+    storeJson(join(run.folder, CONTEXT_FILE), context);
   };
 }
 

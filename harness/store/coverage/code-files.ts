@@ -2,11 +2,12 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { makeFolder } from '../../../platform/os/make-folder.ts';
-import { isSafeFile, replaceFile } from '../run-files.ts';
+import { isSafeFile } from '../run-files.ts';
 import { codeSummary, neverEnteredText, type CodeReport } from './code-report.ts';
 import { coveredBinary } from './covered-functions.ts';
 import { formatLcov } from './lcov.ts';
 import { ReachedCode, savedCodeSchema } from './reached-code.ts';
+import { storeFile } from '../writer/files.ts';
 
 export const COVERAGE_FILE_NAMES = {
   lcov: 'lcov.info',
@@ -24,9 +25,9 @@ export function saveCodeCoverage(reachedCode: ReachedCode, parent: () => string)
   const folder = join(parent(), 'coverage');
   const lcov = formatLcov(binaries);
   makeFolder(folder);
-  replaceFile(join(folder, COVERAGE_FILE_NAMES.blocks), `${JSON.stringify(reachedCode.toSavedCode())}\n`);
-  replaceFile(join(folder, COVERAGE_FILE_NAMES.neverEntered), neverEnteredText(binaries));
-  if (lcov !== undefined) replaceFile(join(folder, COVERAGE_FILE_NAMES.lcov), lcov);
+  storeFile(join(folder, COVERAGE_FILE_NAMES.blocks), `${JSON.stringify(reachedCode.toSavedCode())}\n`);
+  storeFile(join(folder, COVERAGE_FILE_NAMES.neverEntered), neverEnteredText(binaries));
+  if (lcov !== undefined) storeFile(join(folder, COVERAGE_FILE_NAMES.lcov), lcov);
   return { ...codeSummary(binaries), folder, hasLcov: lcov !== undefined };
 }
 

@@ -20,6 +20,7 @@ import { isSafeFile } from '../run-files.ts';
 import { isProgramFile } from './program-files.ts';
 import { homedir } from 'node:os';
 import { holdsVariableValue } from './written-files.ts';
+import { storeFile } from '../writer/files.ts';
 
 const FILES_FILE = 'files.json';
 /** What one recording keeps at most. A replay sees further files as they are then. */
@@ -128,7 +129,7 @@ export function recordFiles(
     ancestors: folders.length === 0 ? undefined : savePrivately('ancestors.json', { root, folders }),
     absentFromHome,
   };
-  writeFileSync(join(folder, FILES_FILE), `${JSON.stringify(record)}\n`);
+  storeFile(join(folder, FILES_FILE), `${JSON.stringify(record)}\n`);
 }
 
 /** Returns the folders above the project that a seed has listed, or undefined if it did so on another machine or in another place. */

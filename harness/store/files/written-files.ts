@@ -2,7 +2,7 @@
  * Keeps what a seed has written. `written.json` lists every change. Any file may hold a secret that the seed has read, so
  * the contents go to the private cache. On request, files of the project are copied to `written/` instead.
  */
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import {
   fromBytePath,
@@ -15,6 +15,7 @@ import {
 import { isWithin } from '../project.ts';
 import { portableName } from '../portable-names.ts';
 import { CREDENTIAL_FILE } from '../../secrets/credentials.ts';
+import { storeFile } from '../writer/files.ts';
 
 const WRITTEN_FOLDER = 'written';
 const LIMITS = { files: 2000, bytes: 256 * 1024 ** 2 } as const;
@@ -56,7 +57,7 @@ export function keepWrittenFiles(
     if (!contents || values.some((value) => contents.includes(value))) return saveBlob(source, sha256);
     const copy = join(WRITTEN_FOLDER, portableName(relative(root!, path)));
     mkdirSync(dirname(join(folder, copy)), { recursive: true });
-    writeFileSync(join(folder, copy), contents, { mode: (after!.mode & 0o777) | 0o600 });
+    storeFile(join(folder, copy), contents, { mode: (after!.mode & 0o777) | 0o600 });
     return copy;
   }
 
@@ -76,7 +77,7 @@ export function keepWrittenFiles(
       copy: place === 'nowhere' ? undefined : keep(path, change),
     }));
   if (changes.length > 0)
-    writeFileSync(join(folder, `${WRITTEN_FOLDER}.json`), `${JSON.stringify(changes, null, 1)}\n`);
+    storeFile(join(folder, `${WRITTEN_FOLDER}.json`), `${JSON.stringify(changes, null, 1)}\n`);
 }
 
 export function holdsVariableValue(text: string): boolean {

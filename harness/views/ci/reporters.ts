@@ -1,5 +1,4 @@
 /** An additional output for results: `--reporter junit=FILE` or `--reporter github`. */
-import { appendFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { annotationCommands, stepSummary } from './github.ts';
 import { junitXml } from './junit.ts';
@@ -7,6 +6,7 @@ import type { TestCase } from './test-case.ts';
 import { makeFolder } from '../../../platform/os/make-folder.ts';
 import { tryWriting } from '../../store/try-writing.ts';
 import { whyNotReplaceable } from '../../store/output-files.ts';
+import { appendLines, storeOutput } from '../../store/writer/files.ts';
 
 export type Reporter = { readonly kind: 'junit'; readonly file: string } | { readonly kind: 'github' };
 
@@ -39,12 +39,12 @@ export function report(
   for (const reporter of reporters) {
     if (reporter.kind === 'junit') {
       makeFolder(dirname(reporter.file));
-      writeFileSync(reporter.file, junitXml(cases, started));
+      storeOutput(reporter.file, junitXml(cases, started), 'markup');
       continue;
     }
     output.printWorkflowCommands(annotationCommands(cases));
     // GitHub Actions sets this variable for each step.
     const file = process.env['GITHUB_STEP_SUMMARY'];
-    if (file !== undefined && file !== '') appendFileSync(file, stepSummary(cases));
+    if (file !== undefined && file !== '') appendLines(file, stepSummary(cases), { format: 'text' });
   }
 }

@@ -11,6 +11,7 @@ import { followUpCommands } from '../../../store/follow-up-commands.ts';
 import { runVerdictSchema } from '../../../store/verdict.ts';
 import { unpackFolder } from './packed-folder.ts';
 import { deserializePlan, type PackedRun } from './wire.ts';
+import { storeFile, storeJson } from '../../../store/writer/files.ts';
 
 export interface FetchedRunOptions {
   /** Where run folders go. */
@@ -41,12 +42,12 @@ export function saveFetchedRun(
     : undefined;
   recordModule(folder.path, module);
   recordAdoptedProject(plan, folder.path);
-  folder.write(folder.plan, stringifyPlan(plan, folder.path));
+  storeFile(folder.plan, stringifyPlan(plan, folder.path));
   const verdict = {
     ...readFolderVerdict(folder),
     reproduce: [...followUpCommands(folder, reproduce(folder.path))],
   };
-  folder.write(folder.verdict, `${JSON.stringify(verdict, null, 2)}\n`);
+  storeJson(folder.verdict, verdict);
   return { folder: folder.path, verdict, plan };
 }
 

@@ -1,5 +1,5 @@
 /** Runs the cases of `exec` and `go-test` on a worker, and carries their outcomes and recordings back. */
-import { existsSync, mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempDisposableSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { OUTPUT_FILE, hashOfFile } from '../../../../tracer/index.ts';
 import type { TestCase } from '../../../run/command/engine.ts';
@@ -9,10 +9,13 @@ import { pathsChangedSince, type InputDigests } from '../../../store/inputs.ts';
 import { makeFolder } from '../../../../platform/os/make-folder.ts';
 import { replaceFolderInPaths } from '../../../store/project.ts';
 import { isInside } from '../../../store/run-files.ts';
-import { COMMAND_FILE, keepFolder } from '../../../store/seed-folders.ts';
+import { COMMAND_FILE } from '../../../store/seed-folders.ts';
 import { packFolder, unpackFolder } from './packed-folder.ts';
 import { QueueUnusable } from './redis.ts';
 import type { QueuedTests, TestResult } from './wire.ts';
+import { secretsOfResults } from '../../../secrets/secrets.ts';
+import { storeFile } from '../../../store/writer/files.ts';
+import { keepFolder } from '../../../store/writer/folders.ts';
 
 /** Below the worker's copy of the project. Recordings stay there, because they refer to the builds beside them. */
 const WORKER_RESULTS = 'results';
@@ -107,14 +110,17 @@ export function receiveTest(
   unpackFolder(recording.files, draft);
   // The output may have been too large to send.
   if (!existsSync(join(draft, OUTPUT_FILE)))
-    writeFileSync(join(draft, OUTPUT_FILE), `the output is in ${remoteFolder} on ${worker}\n`);
+    storeFile(join(draft, OUTPUT_FILE), `the output is in ${remoteFolder} on ${worker}\n`);
   const isSameAs = (earlier: string): boolean =>
     [COMMAND_FILE, CRASH_FILE, OUTPUT_FILE].every(
       (file) => hashOfFile(join(earlier, file)) === hashOfFile(join(draft, file)),
     );
-  const { path: folder } = keepFolder({ path: draft, complete() {}, isSameAs }, first);
+  const { path: folder } = keepFolder(
+    { path: draft, secrets: secretsOfResults(first), complete() {}, isSameAs },
+    first,
+  );
   const output = log === undefined ? join(folder, OUTPUT_FILE) : `${first}.log`;
-  if (log !== undefined) writeFileSync(output, log);
+  if (log !== undefined) storeFile(output, log);
   const details = mapStrings(outcome.details, (text) => (text === remoteOutput ? output : text));
   return { ...rest, inputs, folder, output, details };
 }

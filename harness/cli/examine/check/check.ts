@@ -1,5 +1,4 @@
 /** Implements `faultline check`: checks recorded histories offline. */
-import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { CheckResult, Verdict } from '../../../../checkers/types.ts';
 import { createProgress } from '../../../judge/check-progress.ts';
@@ -16,6 +15,7 @@ import { getPerKeyResults, reportAsJson, type Report } from '../../../judge/chec
 import { reportLines } from '../../../views/terminal/check-lines.ts';
 import { isSeedFolder } from '../../../store/seed-folders.ts';
 import { whyNotReplaceable } from '../../../store/output-files.ts';
+import { storeOutput } from '../../../store/writer/files.ts';
 
 export interface CheckCliOptions extends CheckRequest {
   readonly json?: boolean;
@@ -119,7 +119,7 @@ function saveKeysWithVerdict(file: string, reports: readonly Report[], verdict: 
       .filter((key) => key.verdict === verdict)
       .map((key) => `${JSON.stringify({ history, ...key })}\n`),
   );
-  writeFileSync(file, lines.join(''));
+  storeOutput(file, lines.join(''), 'history');
 }
 
 function verdictCountsText(reports: readonly Report[], unreadableCount: number): string {

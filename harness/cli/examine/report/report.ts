@@ -15,7 +15,7 @@ import { AmbiguousHistoryError } from '../../../judge/interpret/operations/ambig
 import { reportOfHistory } from '../../../views/report/history-report.ts';
 import { REPORT_FILE, linksForSavedPage } from '../../../views/html/links.ts';
 import { NoRunError, type ReplayPermission } from '../../../views/report/run-report.ts';
-import { isSafeFile, replaceFileAtomically } from '../../../store/run-files.ts';
+import { isSafeFile } from '../../../store/run-files.ts';
 import { EXIT } from '../../exit-codes.ts';
 import { formatCheckArguments } from '../../options/interpretation-options.ts';
 import { openInBrowser } from './open-in-browser.ts';
@@ -25,6 +25,7 @@ import { stageRecording } from '../../../views/report/recording-report.ts';
 import { interruptibly } from '../../interruption.ts';
 import { whyNotReplaceable, type OutputKind } from '../../../store/output-files.ts';
 import { SetupError } from '../../../../platform/node/setup-error.ts';
+import { storeFile } from '../../../store/writer/files.ts';
 
 export interface ReportCliOptions extends UserOptions {
   readonly out?: string;
@@ -100,7 +101,7 @@ function finishedRecordingAt(path: string): StoredRecording | undefined {
 function savePage(file: string, text: string, kind: OutputKind = 'HTML report'): void {
   const problem = whyNotReplaceable(file, kind);
   if (problem !== undefined) throw new SetupError(problem);
-  replaceFileAtomically(file, text);
+  storeFile(file, text, { format: kind === 'HTML report' ? 'markup' : 'text' });
 }
 
 function firstFailureOf(campaign: string): StoredRecording {

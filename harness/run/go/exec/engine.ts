@@ -69,7 +69,7 @@ export async function execEngine(goPackage: GoPackage, options: EngineOptions): 
         const first = seedFolderOf(result, options);
         makeFolder(dirname(first));
         const saved = { ...describeTestCase(result, goPackage, options), ...traced, settings };
-        return { ...result, folder: keepSeed(run.folder, first, saved, runs.surroundings).path };
+        return { ...result, folder: keepSeed(run.folder, first, saved, runs).path };
       });
     },
     ...(shouldHoldThreads(settings) && { holds: { notes: runs.notes } }),

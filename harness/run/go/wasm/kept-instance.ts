@@ -1,18 +1,18 @@
 /** The folder of a test that ran as WebAssembly. `instance.json` takes the place of the tracer's summary. */
 import { createHash } from 'node:crypto';
-import { mkdtempDisposableSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { z } from 'zod';
 import { ASSERTIONS_FILE, OUTPUT_FILE } from '../../../../tracer/index.ts';
 import { makeFolder } from '../../../../platform/os/make-folder.ts';
 import { secretsOfCommand } from '../../../secrets/secrets.ts';
-import { storeProgram } from '../../../store/writer.ts';
 import { hasUntrackedInputs } from '../../runners/build/go-inputs.ts';
 import { describeProject } from '../../../store/project.ts';
-import type { KeptFolder } from '../../../store/seed-folders.ts';
 import { writeSurroundings } from '../../../store/surroundings.ts';
 import { keepSeed, type SavedCommand } from '../../command/saved-command.ts';
 import type { InstanceOutcome } from './instances.ts';
+import { storeFile, storeJson, storeProgram } from '../../../store/writer/files.ts';
+import type { KeptFolder } from '../../../store/writer/folders.ts';
 
 export const INSTANCE_FILE = 'instance.json';
 
@@ -56,11 +56,14 @@ export function keepInstance(outcome: InstanceOutcome, first: string, command: S
   makeFolder(dirname(first));
   using temporary = mkdtempDisposableSync(join(dirname(first), '.running-'));
   const draft = temporary.path;
-  writeFileSync(join(draft, OUTPUT_FILE), outcome.output);
-  writeFileSync(join(draft, INSTANCE_FILE), `${JSON.stringify(summaryOf(outcome), null, 2)}\n`);
-  if (outcome.assertions !== '') writeFileSync(join(draft, ASSERTIONS_FILE), outcome.assertions);
+  storeFile(join(draft, OUTPUT_FILE), outcome.output);
+  storeJson(join(draft, INSTANCE_FILE), summaryOf(outcome));
+  if (outcome.assertions !== '') storeFile(join(draft, ASSERTIONS_FILE), outcome.assertions);
   return keepSeed(draft, first, command, {
-    save: (folder, destination) =>
-      writeSurroundings(folder, { project: describeProject(command.cwd, destination) }),
+    secrets: secretsOfCommand(command.cwd),
+    surroundings: {
+      save: (folder, destination) =>
+        writeSurroundings(folder, { project: describeProject(command.cwd, destination) }),
+    },
   });
 }

@@ -13,6 +13,7 @@ import { loadPlanSystem } from '../../../plan/system/system-of.ts';
 import { RunFolder } from '../../../store/run-folder.ts';
 import type { ExecutionResult, RunExecutor, RunOptions } from '../executor.ts';
 import { createRawFolder } from '../../../store/raw-folders.ts';
+import { storeFile } from '../../../store/writer/files.ts';
 
 /** Unlikely to be the seed of a run, which would then repeat the random bytes of the preparation. */
 const PREPARATION_SEED = 0x9e37_79b9;
@@ -58,7 +59,7 @@ export function createClusterCopyExecutor(runExecutor: RunExecutor): RunExecutor
         return await createClusterCopyExecutor(runExecutor)(plan, folder, options);
       }
       if (!isUsable) {
-        folder.write(folder.history, '');
+        storeFile(folder.history, '');
         return ending;
       }
       const copy = {

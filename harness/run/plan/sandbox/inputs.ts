@@ -11,6 +11,7 @@ import type { RunFolder } from '../../../store/run-folder.ts';
 import { readSurroundings } from '../../../store/surroundings.ts';
 import { replaceFolderInPaths } from '../../../store/project.ts';
 import { simulatesOwnCode } from '../source/own-code.ts';
+import { storeFile } from '../../../store/writer/files.ts';
 
 export async function recordInputs(
   plan: Plan,
@@ -47,5 +48,5 @@ export async function recordInputs(
       ...loaded,
     ]),
   ];
-  if (added.length > 0) folder.write(file, `${JSON.stringify([...(traced ?? []), ...added], null, 1)}\n`);
+  if (added.length > 0) storeFile(file, `${JSON.stringify([...(traced ?? []), ...added], null, 1)}\n`);
 }

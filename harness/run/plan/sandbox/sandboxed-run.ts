@@ -2,7 +2,6 @@
  * Executes a run whose nodes are external programs in a child process, which is sandboxed if the machine allows
  * (`platform/sandbox/enter.ts`). This module relays the child's events and forwards commands to the child.
  */
-import { appendFileSync } from 'node:fs';
 import type { SandboxProcess } from '../../../hosts/definition.ts';
 import { sandboxEnvironment } from '../../../../platform/sandbox/enter.ts';
 import { withoutRedirectingVariables } from '../../../../platform/sandbox/environment.ts';
@@ -31,6 +30,7 @@ import { protectUserFiles, tracedUserFiles } from './user-files.ts';
 import { saveWritesAsMessages } from '../recorders/program-writes.ts';
 import { secretsOf } from '../../../secrets/secrets.ts';
 import { withoutAddresses } from '../inherited-addresses.ts';
+import { appendLines } from '../../../store/writer/files.ts';
 
 /** How many characters of the sandbox's output are kept to explain a crash. */
 const OUTPUT_TAIL_CHARS = 20_000;
@@ -43,7 +43,7 @@ export const sandboxExecutor: RunExecutor = async (plan, folder, options) => {
   const live = resolveExecutionMode(plan).isDeterministic ? undefined : options.liveControl;
   const sandbox = await startSandboxFor(plan, folder.path, options);
   if (sandbox === undefined) {
-    appendFileSync(folder.history, '');
+    appendLines(folder.history, '');
     return { interrupted: true, seen: undefined };
   }
   const { secrets = secretsOf(plan) } = options;
@@ -173,7 +173,7 @@ function captureOutput({ output }: SandboxProcess, file: string): () => readonly
       tail = (tail + chunk).slice(-OUTPUT_TAIL_CHARS);
       if (size > MAX_OUTPUT_BYTES) return;
       size += Buffer.byteLength(chunk);
-      appendFileSync(
+      appendLines(
         file,
         size > MAX_OUTPUT_BYTES ? '\n[faultline: output beyond 64 MiB is not kept]\n' : chunk,
       );

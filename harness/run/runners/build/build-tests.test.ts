@@ -18,6 +18,7 @@ import { buildOf, listedOutside } from './build-store.ts';
 import { buildTests, needsBuildStep } from './build-tests.ts';
 import { THIS_PROCESS } from '../../../../platform/os/process-mark.ts';
 import { holdsInheritedValue } from './inherited-values.ts';
+import { Secrets } from '../../../secrets/secrets.ts';
 
 const SECRET = 'made-up-value-5190';
 let project: string;
@@ -111,7 +112,8 @@ grep -rs "$TOKEN" results > seen-during-build; true`;
       const recorded = await buildSource('echo one');
       const command = { argv: recorded, cwd: project, seed: 1, settings: { timeout: 1, limit: 1 } };
       keepSeed(mkdtempSync(join(project, 'draft-')), join(project, 'seed-1'), command, {
-        save: () => undefined,
+        surroundings: { save: () => undefined },
+        secrets: new Secrets(),
       });
       const unused = await buildSource(`echo ${SECRET}`);
       const unusedPrograms = readFileSync(join(dirname(unused[1]!), 'outside.txt'), 'utf8');

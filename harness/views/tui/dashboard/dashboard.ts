@@ -23,7 +23,7 @@ import {
   type UiState,
 } from './ui.ts';
 import { secretsOf } from '../../../secrets/secrets.ts';
-import { hideInLogLine } from '../../../secrets/run-files.ts';
+import { hideInLogLine } from '../../../secrets/formats.ts';
 
 /** Each frame delays the clients of this process. */
 const FRAME_MS = 500;
