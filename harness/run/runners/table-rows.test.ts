@@ -50,6 +50,7 @@ test.each([
   [GO, 'Parse("three") = 2, want 1', '{ "three" , 1 }'],
   [GO, 'Parse("") = 1, want 0', '{ "" , 0 }'],
   [GO_IN_HEADER, 'got 5, want 4', '{ 2 , 4 }'],
+  [GO.replace(/\[\]struct[^]*1\},/, 'map[string]bool{"a": true, "b": false,'), 'Parse("b")', '"b" : false'],
   [PYTHON, 'AssertionError: 3 != 4', '( 2 , 4 )'],
   [PYTHON, 'AssertionError: 5 != 4', '( 2 , 4 )'],
   [PYTHON, 'AssertionError: 7 != 6', '( 3 , 6 )'],

@@ -9,6 +9,7 @@ const NAMED_ROW =
   /\.Run\(\s*[^"\s]|\.(?:subTest|test)\(\s*\w|\b(?:test|it)\(\s*(?:\w|`.*\$\{|(['"]).*\1\s*\+)/;
 const TOKEN =
   /"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|`[^`]*`|\/\/.*|#\s.*|(?<![\w.])-?\d+(?:\.\d+)?|\w+|\S/g;
+const LITERAL = /^(?:["'`].|-?\d)/s;
 const MAX_TABLE_LINES = 2000;
 
 /** The tokens between two brackets. */
@@ -80,7 +81,8 @@ function rowsAt(lines: readonly string[], first: number, start: string): readonl
     if (group === undefined || !/^[,)\]}]$/.test(token)) continue;
 
     const item = tokens.slice(group.itemStart, at).filter((one) => !/^(?:\/\/|#)/.test(one));
-    if (/^[)\]}]$|^["'`]/.test(item.at(-1) ?? '')) group.rows.push(item);
+    const isEntryOfMap = LITERAL.test(item[0] ?? '') && item[1] === ':';
+    if (isEntryOfMap || /^[)\]}]$|^["'`]/.test(item.at(-1) ?? '')) group.rows.push(item);
     group.itemStart = at + 1;
     if (token === ',') continue;
     open.pop();
@@ -98,7 +100,7 @@ function scoreOf(row: Row, message: string): number {
   const weightOf = (literal: string): number =>
     /^["'`]/.test(literal) ? 4 * Number(hasText(literal.slice(1, -1))) : 2 * Number(numbers.has(literal));
 
-  const literals = row.filter((token) => /^(?:["'`].|-?\d)/s.test(token));
+  const literals = row.filter((token) => LITERAL.test(token));
   const total = [...new Set(literals)].reduce((sum, literal) => sum + weightOf(literal), 0);
   return total + Number(literals.length > 0 && weightOf(literals.at(-1)!) > 0);
 }

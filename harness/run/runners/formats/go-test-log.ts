@@ -22,6 +22,8 @@ const STACK_LINE = /^(?:$|\t|goroutine \d+|created by |\[signal |\S+\(.*\)$)/;
 const RUNTIME_FILE =
   /\/src\/(?:runtime|testing|reflect|sync|internal)\/|^(?:panic|testing|asm_\w+)\.(?:go|s)$/;
 const MAX_MESSAGES = 5000;
+/** Of one kind and from one line, as the rows of a table print them. */
+const MAX_REPETITIONS = 1000;
 const MAX_MESSAGE_LINES = 20;
 
 export class GoTestLog {
@@ -38,7 +40,7 @@ export class GoTestLog {
   isInPanic = false;
   /** The failed tests, with the numbers of the lines that say so. */
   readonly #failed = new Map<string, number>();
-  readonly #messages = new Map<string, Map<string, Message>>();
+  readonly #messages = new Map<string, Map<string, Message[]>>();
   /** The test that owns the messages at each depth of indentation. */
   #owners: string[] = [];
   #open: Message | undefined;
@@ -86,13 +88,21 @@ export class GoTestLog {
       ),
     );
     const reported = [...this.#failed].flatMap(([test, number]) => {
-      const all = [...(this.#messages.get(test)?.values() ?? [])].map(({ file, line, texts }) => {
+      const failureOf = ({ file, line, texts }: Message): TestFailure => {
         const places = RUNTIME_FILE.test(file)
           ? []
           : [{ file: file.includes('/') ? file : join(folder, file), line }];
-        const failure = { test, ...summarize(texts), places, line: number };
-        const type = classifyMessage(failure, sources);
-        return { type, failure: { ...failure, isUncertain: type !== 'failure' } };
+        return { test, ...summarize(texts), places, line: number };
+      };
+      const all = [...(this.#messages.get(test)?.values() ?? [])].flatMap((repetitions) => {
+        const first = failureOf(repetitions[0]!);
+        const type = classifyMessage(first, sources);
+        const failures = type === 'log' ? [first] : repetitions.map(failureOf);
+        const byRow = Map.groupBy(failures, (one) => failures.length > 1 && sources.locate(one)?.row);
+        return [...byRow.values()].map(([failure]) => ({
+          type,
+          failure: { ...failure!, isUncertain: type !== 'failure' },
+        }));
       });
       const failures = all.filter(({ type }) => type !== 'log').map(({ failure }) => failure);
       if (failures.length > 0 || parents.has(test) || this.#panic?.test === test) return failures;
@@ -143,10 +153,11 @@ export class GoTestLog {
         this.#open.texts.push(text.trim());
       return;
     }
-    const messages = this.#messages.getOrInsertComputed(owner, () => new Map<string, Message>());
-    const key = `${file}:${line} ${kindOfMessage(first)}`;
-    this.#open = messages.has(key) ? undefined : { file: file!, line: Number(line), texts: [first] };
-    if (this.#open !== undefined) messages.set(key, this.#open);
+    const messages = this.#messages.getOrInsertComputed(owner, () => new Map<string, Message[]>());
+    const repetitions = messages.getOrInsert(`${file}:${line} ${kindOfMessage(first)}`, []);
+    this.#open =
+      repetitions.length < MAX_REPETITIONS ? { file: file!, line: Number(line), texts: [first] } : undefined;
+    if (this.#open !== undefined) repetitions.push(this.#open);
     // The last messages of a long log are the likeliest failures.
     if (messages.size > MAX_MESSAGES) messages.delete(messages.keys().next().value!);
   }
