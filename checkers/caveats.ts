@@ -112,6 +112,11 @@ type Checked = CaveatFields & { readonly checker: string };
 /** A caveat whose `check` defaults to the check that reports it. */
 export type OwnCaveat = Remark & { readonly check?: string };
 
+/** Says why a run tested less than its plan asks for. Whether that stops a gate is decided by what is lacking. */
+export function diagnosisCaveat(reason: string, part?: string): OwnCaveat {
+  return { stance: 'scope', cause: 'diagnosis', ...(part && { part }), reason };
+}
+
 export function withCaveats<Result extends Checked>(result: Result, added: readonly OwnCaveat[]): Result {
   if (added.length === 0) return result;
 

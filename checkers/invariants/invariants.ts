@@ -167,12 +167,7 @@ export class InvariantsChecker implements Checker {
     return withCaveats(
       this.#buildResult(valid(satisfiedNames.length > 0 ? samples : null), summary, details),
       [
-        ...[...untested].map(([part, { why }]): OwnCaveat => ({
-          stance: 'scope',
-          cause: 'nothing-compared',
-          part,
-          reason: `${part} was not checked: ${why}`,
-        })),
+        ...[...untested].map(([name, { why }]) => idleCaveat(name, `was not checked: ${why}`, false)),
         ...idle.filter(({ part }) => !untested.has(part!)),
         ...(this.#systemInvariants?.caveats ?? []),
       ],
@@ -191,9 +186,7 @@ export class InvariantsChecker implements Checker {
       if (!isIdle || invariant instanceof PerGroupInvariant) return [];
 
       const why = hasStatus ? first && describeAbsence(first) : 'no node reported a status';
-      const reason = `${name} compared nothing${why === undefined ? '' : `: ${why}`}`;
-      const caveat = { cause: 'nothing-compared', part: name, reason } as const;
-      return [isAsked ? { ...caveat, stance: 'unchecked', remedy: WAIVER } : { ...caveat, stance: 'scope' }];
+      return [idleCaveat(name, `compared nothing${why === undefined ? '' : `: ${why}`}`, isAsked)];
     });
   }
 
@@ -258,6 +251,12 @@ export class InvariantsChecker implements Checker {
   #buildResult(conclusion: Conclusion, summary: string, details: InvariantsDetails | null): CheckResult {
     return { checker: 'invariants', ...conclusion, summary, details };
   }
+}
+
+/** Only an invariant that the user has written must have been able to fail. */
+function idleCaveat(part: string, predicate: string, isAsked: boolean): OwnCaveat {
+  const caveat = { cause: 'nothing-compared', part, reason: `${part} ${predicate}` } as const;
+  return isAsked ? { ...caveat, stance: 'unchecked', remedy: WAIVER } : { ...caveat, stance: 'scope' };
 }
 
 function describeAbsence(field: string): string {

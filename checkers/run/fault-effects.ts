@@ -1,7 +1,7 @@
 /** The part of the check `non-vacuity` that concerns faults: whether those of the plan were injected, took effect and were healed. */
 import { getOwnProperty } from '../../history/json.ts';
 import type { Op } from '../../history/op.ts';
-import type { OwnCaveat } from '../caveats.ts';
+import { diagnosisCaveat, type OwnCaveat } from '../caveats.ts';
 import { bystanderCaveats, mayAffect } from './bystanders.ts';
 import {
   FaultLog,
@@ -94,11 +94,9 @@ export class FaultEffects {
       ...(needed && { relevant: active.filter((fault) => mayAffect(fault, needed)).length }),
     };
     const caveats: OwnCaveat[] = [
-      ...(idleLanes.length > 0 ? faults.flatMap(describeObservedTriggers) : []).map((reason): OwnCaveat => ({
-        stance: 'scope',
-        cause: 'diagnosis',
-        reason,
-      })),
+      ...(idleLanes.length > 0 ? faults.flatMap(describeObservedTriggers) : []).map((reason) =>
+        diagnosisCaveat(reason),
+      ),
       ...faults
         .filter((fault) => fault.name === 'shutdown' && this.#isIneffectiveFaultAllowed(fault))
         .flatMap(missingEffectProblems)

@@ -16,7 +16,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { isClientOp, CAS_MISMATCH_ERROR, type Op } from '../../history/op.ts';
-import { withCaveats, type OwnCaveat } from '../caveats.ts';
+import { diagnosisCaveat, withCaveats, type OwnCaveat } from '../caveats.ts';
 import { CHANCE, TOO_FEW_OPERATIONS, valid } from '../conclusion.ts';
 import { Diagnosis, quoteLoggedException } from './diagnosis.ts';
 import { FailedWrites } from './failed-operations.ts';
@@ -93,8 +93,7 @@ export class NonVacuityChecker implements Checker {
   #okOps = 0;
   #okFinalReads = 0;
   #endedEarly: number | undefined;
-  /** Why rounds were left out. */
-  readonly #skippedRounds: OwnCaveat[] = [];
+  #roundsObstacle: string | undefined;
   #hasOverrun = false;
   #isCutOff = false;
   #hasGivenUp = false;
@@ -145,11 +144,7 @@ export class NonVacuityChecker implements Checker {
       this.#diagnosis.push(op);
       if (op.process === 'runner' && op.f === 'ended-early') this.#endedEarly = op.time;
       if (op.process === 'runner' && op.f === 'rounds.ended' && typeof op.value === 'string')
-        this.#skippedRounds.push({
-          stance: 'scope',
-          cause: 'diagnosis',
-          reason: `the later rounds were left out, because ${op.value}`,
-        });
+        this.#roundsObstacle = op.value;
       if (op.process === 'runner' && op.f === 'step-limit') this.#hasOverrun = true;
       if (op.process === 'runner' && op.f === 'final-write')
         this.#hasFinalWrite = getOwnProperty(op.value, 'outcome') === 'ok';
@@ -230,10 +225,12 @@ export class NonVacuityChecker implements Checker {
         : `${this.#okOps} ok ops${faults.summary}${this.#describeInterruptions()}`;
 
     const caveats: OwnCaveat[] = [
-      ...diagnosis.map((reason): OwnCaveat => ({ stance: 'scope', cause: 'diagnosis', reason })),
+      ...diagnosis.map((reason) => diagnosisCaveat(reason)),
       ...(hasFailedAlways ? [] : this.#caveatOfException()),
       ...faults.caveats,
-      ...this.#skippedRounds,
+      ...(this.#roundsObstacle === undefined
+        ? []
+        : [diagnosisCaveat(`the later rounds were left out, because ${this.#roundsObstacle}`)]),
       ...failed
         .filter(
           (f) => !untested.includes(f) && (counted.includes(f) || (lacks.length === 0 && isWorthNaming(f))),
@@ -277,9 +274,7 @@ export class NonVacuityChecker implements Checker {
     const hasErrors = [...this.#operations.unexcused.values()].some(({ kind }) => kind === 'error');
     const reason =
       hasErrors && this.#brokenBeforeExit === undefined ? quoteLoggedException(this.#readLogs) : undefined;
-    return reason === undefined
-      ? []
-      : [{ stance: 'scope', cause: 'diagnosis', part: 'logged exception', reason }];
+    return reason === undefined ? [] : [diagnosisCaveat(reason, 'logged exception')];
   }
 
   /**

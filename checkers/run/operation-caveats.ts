@@ -49,26 +49,22 @@ function caveatOf(
     };
 
   const operations = plural(errors.total, 'operation');
-  // Whether a history from elsewhere had a fault is not known.
-  const stance = unexplained !== undefined && isRun ? 'doubt' : 'scope';
   const example = unexplained ?? first;
-  if (kind === 'timeout' && !isServerError(example))
-    return {
-      stance,
-      cause: 'tolerated',
-      part: 'timeouts',
-      reason: `${operations} timed out without any fault, first op ${example.index} (${example.f})`,
-      remedy: 'look for a request that is never answered, or raise `workload.opTimeout`',
-    };
-
   const where = nodes.size === 0 ? '' : ` on ${joinWithAnd([...nodes].sort())}`;
-  return {
-    stance,
-    cause: 'tolerated',
-    part,
-    reason: `no fault explains the errors of ${operations} (${joinWithAnd([...functions].sort())}${where}), first op ${example.index}: ${error}`,
-    remedy: EXPECTED_ERROR_REMEDY,
-  };
+  const wording =
+    kind === 'timeout' && !isServerError(example)
+      ? {
+          part: 'timeouts',
+          reason: `${operations} timed out without any fault, first op ${example.index} (${example.f})`,
+          remedy: 'look for a request that is never answered, or raise `workload.opTimeout`',
+        }
+      : {
+          part,
+          reason: `no fault explains the errors of ${operations} (${joinWithAnd([...functions].sort())}${where}), first op ${example.index}: ${error}`,
+          remedy: EXPECTED_ERROR_REMEDY,
+        };
+  // Whether a history from elsewhere had a fault is not known.
+  return { stance: unexplained !== undefined && isRun ? 'doubt' : 'scope', cause: 'tolerated', ...wording };
 }
 
 /** A stale replica would go unnoticed on a node whose state no client saw. */

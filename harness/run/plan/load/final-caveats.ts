@@ -7,24 +7,21 @@ import { hasReplicasWithStatus, isReplicated } from '../../../plan/system/replic
 import type { FinalPhase } from './final-context.ts';
 import type { FinalStep, Offers } from './final-steps.ts';
 
-const FAILED_OPERATIONS: Excuse = {
+const noFinalWrite = (reason: string, remedy: string): Excuse => ({
   stance: 'scope',
   cause: 'no-final-write',
-  reason: 'the final operations failed',
-  remedy: 'remove the cause of their failure',
-};
-export const NO_WRITE: Excuse = {
-  stance: 'scope',
-  cause: 'no-final-write',
-  reason: 'the workload has no write that a working system must accept',
-  remedy: 'use a workload with such writes',
-};
-export const NO_SUCCESSFUL_WRITE: Excuse = {
-  stance: 'scope',
-  cause: 'no-final-write',
-  reason: 'no write had succeeded',
-  remedy: 'make the run write, or remove the cause of the failures',
-};
+  reason,
+  remedy,
+});
+const FAILED_OPERATIONS = noFinalWrite('the final operations failed', 'remove the cause of their failure');
+export const NO_WRITE = noFinalWrite(
+  'the workload has no write that a working system must accept',
+  'use a workload with such writes',
+);
+export const NO_SUCCESSFUL_WRITE = noFinalWrite(
+  'no write had succeeded',
+  'make the run write, or remove the cause of the failures',
+);
 
 /** Returns why nodes may be missing from a step: the excuses of the faults, and the nodes that have ended. */
 export function absencesOf({ host, excuses }: Pick<FinalPhase, 'host' | 'excuses'>): readonly Excuse[] {
