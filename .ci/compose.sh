@@ -44,6 +44,7 @@ case_contained_faults() { contained case_faults && printed 'runs in a docker con
 case_contained_stale() { contained case_stale; }
 case_lockstep() { run etcd/stale.yaml --host lockstep --seed 1 && violates linearizable 'stale read'; }
 case_shop() { run shop/plan.yaml && grep -qx done "$scratch/out/$name/latest/jobs/prepare.log"; }
+case_behind_api() { run replicated/plan.yaml && printed '1 fault observed'; }
 # A run with a violation keeps its data folders, but not the user's files in the copy of the bind mount `conf`.
 case_lost_writes() {
   FSYNC=no run shop/plan.yaml --set expect=invalid --set require.faults=some && printed 'lost' &&

@@ -71,7 +71,7 @@ with_compose() {
   ) 8>"$scratch/compose.lock" && PATH=$PATH:$scratch/compose/bin "$@"
 }
 compose() {
-  with_compose bash .ci/compose.sh faults contained_stale image shop lost_writes contained_faults killed first_plan explore restart requests
+  with_compose bash .ci/compose.sh faults contained_stale image shop behind_api lost_writes contained_faults killed first_plan explore restart requests
 }
 # Starts each built-in server that no other step starts. They are large, so only this step installs them.
 servers() {

@@ -48,6 +48,19 @@ describe.runIf(canRun)('omissions', { tags: ['deep'] }, () => {
     },
   );
 
+  test('a command sees the flags of CI, and so does its replay in a shell without them', async () => {
+    const cwd = await buildFixtures();
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const script = 'echo "$GITHUB_ACTIONS/$GITHUB_RUN_ID/$GITLAB_CI"; [ -z "$GITHUB_ACTIONS" ]';
+    vi.stubEnv('GITHUB_ACTIONS', 'true').stubEnv('GITHUB_RUN_ID', '4711');
+    const { stdout, exitCode } = await faultlineIn(cwd, 'exec', '--seed', '1', '--', 'sh', '-c', script);
+    expect([exitCode, stdout]).toEqual([1, expect.stringContaining('true//\n')]);
+
+    vi.unstubAllEnvs().stubEnv('GITLAB_CI', 'true');
+    const replayed = await faultlineIn(cwd, 'replay', / replay (\S+)/.exec(stdout)![1]!);
+    expect(replayed.stdout).toMatch(/true\/\/\n[^]*identical/);
+  });
+
   test('a recording from the other processor is refused in one sentence', async () => {
     const cwd = await buildFixtures();
     const { stdout } = await faultlineIn(
