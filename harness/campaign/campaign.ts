@@ -16,6 +16,7 @@ import { Failures, type Failure, type GroupLimits } from './report/failures.ts';
 import type { RestartKind } from './report/history/disruptions.ts';
 import { addToTally, EMPTY_TALLY, type Tally } from './report/tally.ts';
 import { triage, type Finished, type Triage } from './triage.ts';
+import { hasUnstored, unlessDiskFull } from '../store/storage-error.ts';
 
 /** Without learning, this many finished cases may wait for an earlier one. */
 const MAX_WAITING_CASES = 4096;
@@ -132,7 +133,7 @@ export async function runCampaign<Case, Result extends Judged>(
     const judged = outcome.kind === 'judged' ? outcome : undefined;
     results.tally = addToTally(results.tally, outcome, counted);
     if (caveats.length > 0) results.caveats = addCaveatsOfSeed(results.caveats ?? [], caveats);
-    const savePlan = (): string | undefined => options.savePlan?.(counted);
+    const savePlan = (): string | undefined => unlessDiskFull(() => options.savePlan?.(counted));
     const seed = { ...options.describe(counted), folder: folderOf(outcome) };
     const reasons = status === 'unknown' ? [doubt ?? UNKNOWN_VERDICT_FINDING] : [];
     const isKept = [
@@ -144,6 +145,7 @@ export async function runCampaign<Case, Result extends Judged>(
     options.onCase?.(counted, results);
   }
 
+  const isOver = (): boolean => options.isOver?.(results) === true || hasUnstored();
   let taken = 0;
   const loop: LoopOptions<Case, Outcome<Result>> = {
     jobs: options.jobs,
@@ -173,12 +175,12 @@ export async function runCampaign<Case, Result extends Judged>(
         results.tally = { ...results.tally, omitted: (results.tally.omitted ?? 0) + 1 };
       else if (outcome.kind !== 'aborted')
         count({ index, testCase, outcome, ...triageOf(testCase, outcome) });
-      return options.isOver?.(results) === true;
+      return isOver();
     },
     drop: discard,
   };
   await runInOrder(loop);
-  const closing = options.isOver?.(results) === true ? undefined : await options.closingCases?.(results);
+  const closing = isOver() ? undefined : await options.closingCases?.(results);
   if (closing !== undefined)
     await runInOrder({
       ...loop,

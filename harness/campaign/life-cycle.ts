@@ -11,6 +11,7 @@ import { saveCorpus, type SavedCorpus } from './folder/corpus-file.ts';
 import type { Journal } from './folder/journal.ts';
 import type { CampaignReport } from './report/report.ts';
 import { TICK_MS, whileWaiting, type WaitListener } from './waiting.ts';
+import { hasUnstored, unlessDiskFull } from '../store/storage-error.ts';
 
 /** What a progress line says once `--for` has run out, before what is still awaited. */
 export const TIME_IS_UP = '--for is over';
@@ -82,8 +83,8 @@ export async function runLifeCycle<Runner extends Executor, Examined extends Exa
     const { report, corpus } = await stages.search(context);
     if (stages.examinesOnExecutor !== true) await closeExecutor(!report.interrupted);
     const path = storage?.folder.ensureCreated();
-    if (path !== undefined && !report.interrupted) saveCorpus(path, corpus);
-    storage?.folder.saveReport(report);
+    if (path !== undefined && !report.interrupted) unlessDiskFull(() => saveCorpus(path, corpus));
+    unlessDiskFull(() => storage?.folder.saveReport(report));
     const campaign = {
       report,
       startedAt,
@@ -92,9 +93,9 @@ export async function runLifeCycle<Runner extends Executor, Examined extends Exa
     };
     stages.onReport(campaign);
     const examined = await stages.examine(report, context);
-    if (examined.report !== report) storage?.folder.saveReport(examined.report);
+    if (examined.report !== report) unlessDiskFull(() => storage?.folder.saveReport(examined.report));
     const published = stages.publish({ ...campaign, ...examined });
-    state = report.interrupted ? 'interrupted' : 'finished';
+    state = report.interrupted || hasUnstored() ? 'interrupted' : 'finished';
     return published;
   } catch (error) {
     if (signal.aborted) state = 'interrupted';

@@ -8,6 +8,7 @@ import { EXIT } from './exit-codes.ts';
 import type { InterpretationNames } from './options/interpretation-options.ts';
 import { stderr, stdout, takeLastError } from './output.ts';
 import type { Reporter } from '../views/ci/reporters.ts';
+import { takeUnstored } from '../store/storage-error.ts';
 
 respectNoColour(process.env);
 
@@ -122,12 +123,23 @@ export async function main(): Promise<void> {
   });
   try {
     await program.parseAsync().finally(stopListening);
+    await reportUnstored();
     const problem = takeLastError() ?? `exit code ${process.exitCode} before there was a result; see the log`;
     if (process.exitCode === EXIT.usage || process.exitCode === EXIT.harness) reportError?.(problem);
   } catch (error) {
+    await reportUnstored();
     reportError?.(error instanceof Error ? error.message : String(error));
     if (!(error instanceof CommanderError)) throw error;
     if (usageError !== '') stderr.help((await import('../secrets/secrets.ts')).hideInError(usageError));
     process.exitCode = error.exitCode === 0 ? EXIT.met : EXIT.usage;
   }
+}
+
+/** A full disk ends a command that passes, but does not hide a violation. */
+async function reportUnstored(): Promise<void> {
+  const error = takeUnstored();
+  if (error === undefined) return;
+  const { line, exit } = (await import('./failure.ts')).classifyError(error);
+  stderr.block(line);
+  if (process.exitCode !== EXIT.violated && process.exitCode !== EXIT.interrupted) process.exitCode = exit;
 }

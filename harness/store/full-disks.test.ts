@@ -9,7 +9,9 @@ import { fileURLToPath } from 'node:url';
 import { execa, execaSync } from 'execa';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { temporaryFolder } from '../../testing/temporary-folder.ts';
+import { lockstepAvailability } from '../hosts/programs/lockstep/support.ts';
 
+const { available } = await lockstepAvailability();
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const parent = temporaryFolder('full-disks');
 const UNSHARE = [...(process.getuid?.() === 0 ? [] : ['-r']), '-m'];
@@ -34,7 +36,16 @@ time: 5s
 seed: 1`;
 
 /** Runs the plan with a disk of this size at `small`. `stored` lists what the run has left there. */
-async function runWithDisk(size: string, env: object, { out = 'small/results', cache = 'cache' } = {}) {
+async function runWithDisk(
+  size: string,
+  env: object,
+  {
+    out = 'small/results',
+    cache = 'cache',
+    command = ['run'],
+    last = undefined as string[] | undefined,
+  } = {},
+) {
   const cwd = mkdtempSync(join(parent, 'project-'));
   mkdirSync(join(cwd, 'small'));
   chmodSync(cwd, 0o700);
@@ -44,7 +55,8 @@ async function runWithDisk(size: string, env: object, { out = 'small/results', c
 
   const script =
     'mount -t tmpfs -o size=$0 tmpfs small && "$@"; code=$?; find small -type f >stored; exit $code';
-  const run = ['run', 'plan.yaml', '--out', out, '--set', `system.env=${JSON.stringify(env)}`];
+  const plan = ['plan.yaml', '--set', `system.env=${JSON.stringify(env)}`];
+  const run = [...command, '--out', out, ...(last ?? plan)];
   const { exitCode, all } = await execa(
     'unshare',
     [...UNSHARE, 'sh', '-c', script, size, process.execPath, join(root, 'dist/harness/cli/main.js'), ...run],
@@ -68,6 +80,28 @@ describe.runIf(canMount)('a full disk', () => {
       reject: false,
     });
     expect(checked.exitCode, checked.stderr).toBe(1);
+  });
+
+  test.for(['16k', '256k'])('of %s for the results costs a search no violation', async (size) => {
+    const command = ['explore', '--seeds=2', '--jobs=1', '--set=explore.faults=[]'];
+    const { exitCode, all } = await runWithDisk(size, { LOSES: '5', NOISE: '3000' }, { command });
+
+    expect(all).toMatch(/lost element/);
+    expect(all).toMatch(/no space left/);
+    expect(exitCode, all).toBe(1);
+  });
+
+  test.runIf(available)('for the results costs `exec` neither its verdict nor its output', async () => {
+    const last = ['--', 'sh', '-c', 'seq 30000; echo broken; exit 3'];
+    const { exitCode, all, raw } = await runWithDisk(
+      '64k',
+      {},
+      { command: ['exec', '--seeds=3', '--jobs=1'], last },
+    );
+
+    expect(all).toMatch(/exit code 3[^]*no space left/);
+    expect(exitCode, all).toBe(1);
+    expect(readFileSync(join(raw, 'output.log'), 'utf8')).toContain('broken');
   });
 
   test('for a large log costs only that log, and a run that passes is then not green', async () => {

@@ -32,7 +32,7 @@ function canOthersEnter(folder: string): boolean {
   );
 }
 
-export const isInRawFolder = (path: string): boolean => /[\\/]\d+-raw\w{6}[\\/]/.test(path);
+export const isInRawFolder = (path: string): boolean => /[\\/]\d+-raw\w{6}([\\/]|$)/.test(path);
 
 /** Root's programs may run as other users. If none does, `XDG_CACHE_HOME` applies even where only root can enter it. */
 export function createRawFolder({ hasOtherUsers = true } = {}): string {

@@ -23,6 +23,34 @@ export function isDiskFull(error: unknown): boolean {
   );
 }
 
+/** The first failure to store something that this command has put off. */
+let unstored: Error | undefined;
+
+/** A command must print its verdict even if it cannot store everything. It then reports `error` last. */
+export const noteUnstored = (error: Error): void => void (unstored ??= error);
+export const hasUnstored = (): boolean => unstored !== undefined;
+
+export function takeUnstored(): Error | undefined {
+  const error = unstored;
+  unstored = undefined;
+  return error;
+}
+
+/** Notes the error of a full disk, and throws any other again. */
+export function putOffFullDisk(error: unknown): undefined {
+  if (!isDiskFull(error) && (error as StorageError | undefined)?.code !== StorageError.code) throw error;
+  noteUnstored(error as Error);
+}
+
+/** Returns undefined if `store` has filled the disk. */
+export function unlessDiskFull<Result>(store: () => Result): Result | undefined {
+  try {
+    return store();
+  } catch (error) {
+    return putOffFullDisk(error);
+  }
+}
+
 export function rawDiskRemedy(): string {
   const reachable = process.getuid?.() === 0 ? ', which other users can enter' : '';
   return `set XDG_CACHE_HOME to a folder on another disk${reachable}`;

@@ -15,6 +15,7 @@ import { isSafeFile } from '../../store/run-files.ts';
 import { tryParseJson } from '../../../history/json.ts';
 import { secretsOfResults, type Secrets } from '../../secrets/secrets.ts';
 import { appendLines, storeFile } from '../../store/writer/files.ts';
+import { hasUnstored, unlessDiskFull } from '../../store/storage-error.ts';
 
 const JOURNAL_FILE = 'campaign.jsonl';
 
@@ -118,9 +119,13 @@ export class Journal {
     // A run that was cut short may have a verdict, but not that of the whole run.
     if (outcome.kind === 'aborted' || signal.aborted) return outcome;
     const elapsed = Math.round(this.elapsedMs + this.#now() - this.#openedAt);
-    appendLines(this.#file, `${JSON.stringify([index, outcome, elapsed] satisfies JournalEntry)}\n`, {
-      secrets: this.#secrets,
-    });
+    // A line that did not fit is cut off, and no other may follow it.
+    if (!hasUnstored())
+      unlessDiskFull(() =>
+        appendLines(this.#file, `${JSON.stringify([index, outcome, elapsed] satisfies JournalEntry)}\n`, {
+          secrets: this.#secrets,
+        }),
+      );
     this.#hasAppended = true;
     this.#addInputs(outcome);
     return outcome;

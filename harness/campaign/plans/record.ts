@@ -14,6 +14,7 @@ import type { RunOptions } from '../../run/plan/executor.ts';
 import type { Plan } from '../../plan/index.ts';
 import { hasVerdict, type FailureGroup } from '../report/failures.ts';
 import type { RecordedFailure } from '../report/report.ts';
+import { hasUnstored, noteUnstored, putOffFullDisk, StorageError } from '../../store/storage-error.ts';
 
 /** Maximum number of violation kinds to record, since run folders can be large. */
 const MAX_RECORDED_KINDS = 5;
@@ -65,9 +66,10 @@ export async function recordFailures(
       continue;
     }
     if (signal.aborted || plan === undefined || recorded.length >= MAX_RECORDED_KINDS) continue;
-    const outcome = await run(planOf(plan), plan, signal);
+    const outcome = await run(planOf(plan), plan, signal).catch(putOffFullDisk);
     if (signal.aborted) break;
     if (outcome === undefined) continue;
+    if (outcome.unstored !== undefined) noteUnstored(new StorageError(outcome.unstored));
     onRecorded(outcome);
     const { folder, verdict } = outcome;
     recorded.push({
@@ -90,9 +92,9 @@ export async function withReproduction(
   const { isRunReproduced } = await import('../../diagnose/replay/confirm-run.ts');
   const results: RecordedFailure[] = [];
   for (const failure of failures) {
-    const isTested = !signal.aborted && results.length < MAX_RECORDED_KINDS;
+    const isTested = !signal.aborted && !hasUnstored() && results.length < MAX_RECORDED_KINDS;
     const reproduced = isTested
-      ? await isRunReproduced(failure.folder, failure.signature!, signal)
+      ? await isRunReproduced(failure.folder, failure.signature!, signal).catch(putOffFullDisk)
       : undefined;
     results.push({ ...failure, reproduced });
   }

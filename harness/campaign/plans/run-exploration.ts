@@ -28,6 +28,7 @@ import { saveSeedPlan } from './seed-plan.ts';
 import { threadExecutor } from './thread-executor.ts';
 import { allowsLastingFaults, lacksSpareNode } from '../space/lasting.ts';
 import { bestAddition, suggestedFaults } from '../report/best-addition.ts';
+import { hasUnstored, putOffFullDisk, unlessDiskFull } from '../../store/storage-error.ts';
 
 export interface ExplorationHooks {
   readonly signal: AbortSignal;
@@ -117,10 +118,11 @@ export async function runExploration(
         const isShrunk =
           confirmed &&
           !signal.aborted &&
+          !hasUnstored() &&
           executor.shrink !== undefined &&
           (await wait(
             `shrinking seed ${seed}`,
-            executor.shrink(resolve(folder), signature, signal, tolerated),
+            executor.shrink(resolve(folder), signature, signal, tolerated).catch(putOffFullDisk),
           ));
         if (isShrunk !== true) listener.onUnshrunk(folder, signature);
         // The findings of one run often share their cause, so the user decides whether to shrink for each.
@@ -248,7 +250,7 @@ async function reportOf(
     elapsed,
     reach,
     recorded,
-    code: saveCodeCoverage(explored.code, () => folder.ensureCreated()),
+    code: unlessDiskFull(() => saveCodeCoverage(explored.code, () => folder.ensureCreated())),
     marks: coverage.marks,
     met: variationCoverage.items,
     ...(mutators.length > 0 && { mutators }),

@@ -10,6 +10,7 @@ import { openPackage } from './go-package.ts';
 import { KeptFailures, type Recurrence } from './kept-failures.ts';
 import { openEngine, type OpenedGoEngine } from './open-engine.ts';
 import { GoTestError } from './toolchain.ts';
+import { unlessDiskFull } from '../../store/storage-error.ts';
 
 export interface GoTestDetails {
   readonly skips: readonly SkippedTest[];
@@ -66,7 +67,7 @@ export async function openGoTests(
             recurrence: keptFailures.recurrence(run),
             ...(keepsOutput && { output: run.output }),
           };
-          if (isKept(run)) keptFailures.save(run);
+          if (isKept(run)) unlessDiskFull(() => keptFailures.save(run));
           return {
             details,
             ...(run.folder !== undefined && { folder: run.folder }),

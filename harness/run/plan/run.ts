@@ -41,6 +41,8 @@ import { storeJson } from '../../store/writer/files.ts';
 export interface RunOutcome {
   readonly folder: string;
   readonly verdict: RunVerdict;
+  /** Why the run is still in its raw folder. */
+  readonly unstored?: string;
 }
 
 /** Returns the execution phase of a run, which is loaded lazily. */
@@ -174,7 +176,7 @@ async function publish(
     if (!isStorage || verdict.met || verdict.verdict !== 'invalid') throw failure;
     onEvent({ kind: 'notice', text: (failure as Error).message, failing: folder.path });
   }
-  return { folder: folder.path, verdict };
+  return { folder: folder.path, verdict, ...(unstored && { unstored: unstored.message }) };
 }
 
 /** Runs a plan without checking its history. */

@@ -23,6 +23,7 @@ import type { SystemSettings } from '../../secrets/credentials.ts';
 import { hideInContents, type Format } from '../../secrets/formats.ts';
 import { secretsOfResults, type Secrets } from '../../secrets/secrets.ts';
 import { isInRawFolder } from '../raw-folders.ts';
+import { unlessDiskFull } from '../storage-error.ts';
 
 /** The first match applies, and any other file is text. */
 const FORMATS: readonly (readonly [name: RegExp, format: Format | undefined])[] = [
@@ -102,11 +103,13 @@ export function storeProgram(
   const stored = [withheld, file].find(existsSync);
   if (stored !== undefined) return realpathSync(stored);
 
+  const storeAt = (target: string, folderMode?: number): string => {
+    makeFolder(dirname(target), folderMode);
+    replace(target, [program]);
+    return realpathSync(target);
+  };
   const isPrivate = secrets.hasKnownSecret(program) || mayBePrivate();
-  const target = isPrivate ? withheld : file;
-  makeFolder(dirname(target), isPrivate ? 0o700 : undefined);
-  replace(target, [program]);
-  return realpathSync(target);
+  return (isPrivate ? undefined : unlessDiskFull(() => storeAt(file))) ?? storeAt(withheld, 0o700);
 }
 
 /** Returns the pieces to write. In a raw folder, it filters only if it is given the secrets. */

@@ -22,6 +22,8 @@ import { hideInContents } from '../../secrets/formats.ts';
 import type { Secrets } from '../../secrets/secrets.ts';
 import { numbered } from '../seed-folders.ts';
 import { formatOf, storeFile } from './files.ts';
+import { createRawFolder, isInRawFolder } from '../raw-folders.ts';
+import { describeStorageFailure, isDiskFull, noteUnstored, StorageError } from '../storage-error.ts';
 
 const WITHHELD_FILE = 'withheld.txt';
 const PIECE_BYTES = 256 * 1024;
@@ -69,10 +71,22 @@ export function keepFolder(draft: Draft, first: string): KeptFolder {
       }
     } catch (error) {
       // Another command may have taken the name meanwhile.
-      if (!existsSync(path)) throw error;
+      if (!existsSync(path)) return keepRaw(draft, path, error);
     }
     if (draft.isSameAs(path)) return { path, isNew: false };
   }
+}
+
+/** Keeps a raw folder that does not fit among the results, under a name that the caller does not remove. */
+function keepRaw(draft: Draft, stored: string, cause: unknown): KeptFolder {
+  if (!isDiskFull(cause) || !isInRawFolder(draft.path)) throw cause;
+  const raw = createRawFolder({ hasOtherUsers: false });
+  draft.complete(raw);
+  filterFolder(draft.path, draft.secrets);
+  renameSync(draft.path, raw);
+  const failure = describeStorageFailure(cause, 'stored', { raw, stored });
+  noteUnstored(new StorageError(`${failure}; the whole run stays in ${raw} for a day`, { cause }));
+  return { path: raw, isNew: true };
 }
 
 /** Filters the records and the logs in place. */

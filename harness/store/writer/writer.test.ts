@@ -5,7 +5,7 @@ import { temporaryFolder } from '../../../testing/temporary-folder.ts';
 import { faultlineIn } from '../../cli/testing/in-process.ts';
 import { Secrets } from '../../secrets/secrets.ts';
 import { createRawFolder, removeRawFolder } from '../raw-folders.ts';
-import { storeFile, storeJson } from './files.ts';
+import { storeFile, storeJson, storeOutput } from './files.ts';
 import { filterFolder } from './folders.ts';
 
 const parent = temporaryFolder('writer');
@@ -23,6 +23,13 @@ test('a file that no list names is filtered, and a plan is not', () => {
   expect(read(parent, 'new.sql')).toBe('login ***');
   expect(JSON.parse(read(parent, 'new.json'))).toEqual(['***']);
   expect(read(parent, 'plan.yaml')).toContain(SECRET);
+});
+
+test('markup keeps its structure', () => {
+  const escaped = 'open&lt;&amp;&quot;sesame &amp; more';
+  storeOutput(join(parent, 'junit'), `<failure message="${escaped}" type="a">${escaped}</failure>`, 'markup');
+
+  expect(read(parent, 'junit')).toBe('<failure message="*** &amp; more" type="a">*** &amp; more</failure>');
 });
 
 test('a password that also names the project leaves its paths intact', () => {
@@ -49,24 +56,27 @@ test('checks see the original text of a raw folder, and the results do not', () 
   expect(read(stored, 'withheld.txt')).toContain('written/settings');
 });
 
-test("the reports and the page of a user's own history hold no secret", { tags: ['deep'] }, async () => {
-  const folder = mkdtempSync(join(parent, 'check-'));
-  const history = [
-    { process: 0, type: 'invoke', f: 'write', value: 'a' },
-    { process: 0, type: 'ok', f: 'write', value: 'a' },
-    { process: 0, type: 'invoke', f: 'read' },
-    { process: 0, type: 'ok', f: 'read', value: `<b> denied ${SECRET}` },
-  ];
-  writeFileSync(join(folder, 'h.jsonl'), history.map((op) => `${JSON.stringify(op)}\n`).join(''));
-  const outputs = ['--counterexample=bad', '--reporter=junit=junit.xml'];
-  expect((await faultlineIn(folder, 'check', 'h.jsonl', ...outputs)).exitCode).toBe(1);
-  expect((await faultlineIn(folder, 'report', 'h.jsonl')).exitCode).toBe(0);
+test(
+  "the counterexample and the page of a user's own history hold no secret",
+  { tags: ['deep'] },
+  async () => {
+    const folder = mkdtempSync(join(parent, 'check-'));
+    const history = [
+      { process: 0, type: 'invoke', f: 'write', value: 'a' },
+      { process: 0, type: 'ok', f: 'write', value: 'a' },
+      { process: 0, type: 'invoke', f: 'read' },
+      { process: 0, type: 'ok', f: 'read', value: `<b> denied ${SECRET}` },
+    ];
+    writeFileSync(join(folder, 'h.jsonl'), history.map((op) => `${JSON.stringify(op)}\n`).join(''));
+    const outputs = ['--model=register', '--counterexample=bad'];
+    expect((await faultlineIn(folder, 'check', 'h.jsonl', ...outputs)).exitCode).toBe(1);
+    expect((await faultlineIn(folder, 'report', 'h.jsonl', '--model=register')).exitCode).toBe(0);
 
-  for (const name of ['bad', 'junit.xml', 'report.html']) {
-    expect(read(folder, name), name).not.toContain('sesame');
-    expect(read(folder, name), name).not.toContain('<b> denied');
-  }
-  const [, data] = /id="data">([^<]*)<\/script>/.exec(read(folder, 'report.html'))!;
-  expect(JSON.stringify(JSON.parse(data!))).toContain('denied ***');
-  expect(read(folder, 'junit.xml')).toContain('denied ***');
-});
+    for (const name of ['bad', 'report.html']) {
+      expect(read(folder, name), name).not.toContain('sesame');
+      expect(read(folder, name), name).not.toContain('<b> denied');
+    }
+    const [, data] = /id="data">([^<]*)<\/script>/.exec(read(folder, 'report.html'))!;
+    expect(JSON.stringify(JSON.parse(data!))).toContain('denied ***');
+  },
+);

@@ -7,6 +7,7 @@ import { makeFolder } from '../../../platform/os/make-folder.ts';
 import { tryWriting } from '../../store/try-writing.ts';
 import { whyNotReplaceable } from '../../store/output-files.ts';
 import { appendLines, storeOutput } from '../../store/writer/files.ts';
+import { unlessDiskFull } from '../../store/storage-error.ts';
 
 export type Reporter = { readonly kind: 'junit'; readonly file: string } | { readonly kind: 'github' };
 
@@ -39,7 +40,7 @@ export function report(
   for (const reporter of reporters) {
     if (reporter.kind === 'junit') {
       makeFolder(dirname(reporter.file));
-      storeOutput(reporter.file, junitXml(cases, started), 'markup');
+      unlessDiskFull(() => storeOutput(reporter.file, junitXml(cases, started), 'markup'));
       continue;
     }
     output.printWorkflowCommands(annotationCommands(cases));

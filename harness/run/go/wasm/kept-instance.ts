@@ -1,6 +1,6 @@
 /** The folder of a test that ran as WebAssembly. `instance.json` takes the place of the tracer's summary. */
 import { createHash } from 'node:crypto';
-import { mkdtempDisposableSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { z } from 'zod';
 import { ASSERTIONS_FILE, OUTPUT_FILE } from '../../../../tracer/index.ts';
@@ -13,6 +13,7 @@ import { keepSeed, type SavedCommand } from '../../command/saved-command.ts';
 import type { InstanceOutcome } from './instances.ts';
 import { storeFile, storeJson, storeProgram } from '../../../store/writer/files.ts';
 import type { KeptFolder } from '../../../store/writer/folders.ts';
+import { createRawFolder, removeRawFolder } from '../../../store/raw-folders.ts';
 
 export const INSTANCE_FILE = 'instance.json';
 
@@ -54,8 +55,8 @@ export const moduleNameOf = (build: string): string => `${build.slice(0, 16)}.wa
 
 export function keepInstance(outcome: InstanceOutcome, first: string, command: SavedCommand): KeptFolder {
   makeFolder(dirname(first));
-  using temporary = mkdtempDisposableSync(join(dirname(first), '.running-'));
-  const draft = temporary.path;
+  const draft = createRawFolder({ hasOtherUsers: false });
+  using _ = { [Symbol.dispose]: () => removeRawFolder(draft) };
   storeFile(join(draft, OUTPUT_FILE), outcome.output);
   storeJson(join(draft, INSTANCE_FILE), summaryOf(outcome));
   if (outcome.assertions !== '') storeFile(join(draft, ASSERTIONS_FILE), outcome.assertions);
