@@ -1,4 +1,5 @@
 /** The local web server for the pages and files of all runs and campaigns. */
+// eslint-disable-next-line @typescript-eslint/no-restricted-imports -- it only reads
 import { open } from 'node:fs/promises';
 import { createServer, type Server, type ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream';
