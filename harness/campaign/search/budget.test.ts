@@ -22,10 +22,16 @@ seed: 1
 time: 10s`;
 
 /** Draws seeds of a cluster that needs `overhead` steps to start and end, and 10 for each ms of load. */
-function drawPlans({ set = [] as string[], overhead = 100_000, count = 12 } = {}) {
+function drawPlans({
+  set = [] as string[],
+  overhead = 100_000,
+  count = 12,
+  election = undefined as number | undefined,
+} = {}) {
   const resolved = resolvePlan(SERVER, 'p.yaml', { set }, catalogue);
   if ('problems' in resolved) throw new Error(formatProblems(resolved.problems));
-  const space = { ...buildSpace(resolved.plan, catalogue, 'lockstep'), whyInvalid: () => undefined };
+  const built = buildSpace(resolved.plan, catalogue, 'lockstep');
+  const space = { ...built, faults: { ...built.faults!, election }, whyInvalid: () => undefined };
   const budget = new Budget();
   return Array.from({ length: count }, (_, nth) => {
     const candidate = budget.complete(space, nth + 1, (one) => ({ candidate: freshCandidate(one, nth + 1) }));
@@ -70,6 +76,14 @@ test('rounds have their own scenarios and loads, and faults from milliseconds to
   );
   expect(Math.min(...lengths)).toBeLessThan(10);
   expect(Math.max(...lengths)).toBeGreaterThan(3000);
+});
+
+test('seeds begin with a failover until one has been measured', () => {
+  const [first] = entriesOfRounds(plans);
+  expect(first).toMatchObject({ fault: 'partition', shape: 'isolate-leader', timing: { round: 1 } });
+  const beginnings = (some: Plan[]) => some.map(({ rounds }) => rounds![0]!.scenarios![0]);
+  expect(new Set(beginnings(plans))).toEqual(new Set(['failover']));
+  expect(beginnings(drawPlans({ election: 900, count: 4 }))).not.toContain('failover');
 });
 
 test('a fault that excuses something is only in the last round', () => {

@@ -17,7 +17,8 @@ import { faultEndTime } from './calm.ts';
 import { withinLimits } from './fault-limits.ts';
 import { isProcedureEntry } from './kept-faults.ts';
 import { usualPace, withNamedPowerLosses } from './scenarios/draw.ts';
-import { fitsRun } from './scenarios/scene.ts';
+import { fitsRun, type Scenario } from './scenarios/scene.ts';
+import { failover } from './scenarios/timed.ts';
 import type { SearchSpace } from './space.ts';
 import { drawUsualVariation } from './variation.ts';
 
@@ -36,6 +37,8 @@ const MAX_RATE = 400;
 const REPLY_MOMENT_PERCENT = 40;
 /** A fixed time leaves this many ms to the last round, if as many remain for the others. */
 const LAST_ROUND_MS = 5000;
+/** A leader that is cut off still has its clients, so the round tests more than with one that is paused. */
+const FAILOVER = failover('partition', 'pause', 'crash');
 
 interface DrawnRound {
   readonly round: Round;
@@ -119,6 +122,16 @@ export function roundOf({ space, variation, plan: whole, originSeed }: Candidate
   };
 }
 
+/** The lengths of faults follow the time of a failover, which rounds with several faults rarely show undisturbed. */
+function lacksFailoverTime({ space: { faults }, plan }: Candidate): boolean {
+  return (
+    faults!.hasRoles &&
+    faults!.election === undefined &&
+    faults!.hasFixedLeader !== true &&
+    plan.system.nodes > 1
+  );
+}
+
 function drawRounds(candidate: Candidate, time: number, isWanted?: RoundFilter): readonly DrawnRound[] {
   const { plan } = candidate;
   const waitsForReply = ({ timing }: NemesisEntry): boolean =>
@@ -132,7 +145,8 @@ function drawRounds(candidate: Candidate, time: number, isWanted?: RoundFilter):
   let room = MAX_ENTRIES - plan.nemesis.length;
   // The last draws fill the remaining time with rounds that are short enough.
   for (let nth = 0; nth < MAX_ROUNDS && left >= SHORTEST_PACE_MS * PACES.min; nth++) {
-    const { round, entries: all } = drawRound(candidate, subSeed(plan.seed, `round ${nth}`), left);
+    const aim = nth === 0 && lacksFailoverTime(candidate) ? FAILOVER : undefined;
+    const { round, entries: all } = drawRound(candidate, subSeed(plan.seed, `round ${nth}`), left, aim);
     const entries = all.filter((entry) => hasSlowSyncs || !waitsForReply(entry));
     if (entries.length === 0 || entries.length > room || round.time > left) continue;
     const alone = { ...plan, rounds: [round], nemesis: entries.map((entry) => inRound(entry, 1)) };
@@ -144,7 +158,12 @@ function drawRounds(candidate: Candidate, time: number, isWanted?: RoundFilter):
   return drawn;
 }
 
-function drawRound({ space, variation: own, plan }: Candidate, seed: number, longest: number): DrawnRound {
+function drawRound(
+  { space, variation: own, plan }: Candidate,
+  seed: number,
+  longest: number,
+  aim: Scenario | undefined,
+): DrawnRound {
   const { faults, limits, keptFaults = [], extraFaults = [], chosenFields, base } = space;
   const { pace: usual = usualPace(faults!), election = usual } = faults!;
   const random = randomStream(seed, 'explore', 'scale');
@@ -152,13 +171,13 @@ function drawRound({ space, variation: own, plan }: Candidate, seed: number, lon
   // A procedure takes its own time, which the faults must match.
   const hasProcedure = kept.some(isProcedureEntry);
   const scale =
-    hasProcedure || chance(FULL_PACE_PERCENT, random) ? 1 : logUniform(SHORTEST_PACE_MS / usual, 1, random);
+    hasProcedure || aim !== undefined || chance(FULL_PACE_PERCENT, random)
+      ? 1
+      : logUniform(SHORTEST_PACE_MS / usual, 1, random);
+  const paces = aim === undefined ? logUniform(PACES.min, PACES.max, random) : PACES.max;
   const length = hasProcedure
     ? base.time
-    : Math.min(
-        longest,
-        Math.ceil(scale * Math.max(usual, election) * logUniform(PACES.min, PACES.max, random)),
-      );
+    : Math.min(longest, Math.ceil(scale * Math.max(usual, election) * paces));
   const variation = drawUsualVariation(
     {
       ...space,
@@ -175,7 +194,7 @@ function drawRound({ space, variation: own, plan }: Candidate, seed: number, lon
       },
     },
     seed,
-    undefined,
+    aim,
   );
 
   const faultsEnd = faultEndTime(length);

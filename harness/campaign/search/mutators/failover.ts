@@ -3,16 +3,17 @@
  * have been shorter than the system's timeout, which `Pace` would then never learn.
  */
 import type { JudgedSeed } from '../../outcome.ts';
-import { allowed, entry, once, takeAway, type Draft, type Scene } from '../../space/scenarios/scene.ts';
+import { failover } from '../../space/scenarios/timed.ts';
 import { aimedCandidate, type Mutator, type Proposal, type ProposalRequest } from './mutator.ts';
 
+const FAILOVER = failover('pause', 'partition', 'crash');
 /** Ordinary seeds come first, because they often show an election, or a shallow bug. */
 const MIN_SEEDS = 3;
 /** The length of each attempt, as a multiple of the plan's. */
 const TIME_SCALES = [1, 3];
 
 export class FailoverMutator implements Mutator {
-  readonly name = 'failover';
+  readonly name = FAILOVER.name;
   readonly weight = 0;
   /** The seeds that had a leader and other nodes. */
   #seedCount = 0;
@@ -28,11 +29,7 @@ export class FailoverMutator implements Mutator {
     const { base, isTimeFree } = request.space;
     const scale = TIME_SCALES[this.#attemptCount];
     if (!this.isUrgent() || scale === undefined || (scale > 1 && isTimeFree !== true)) return undefined;
-    const candidate = aimedCandidate(request, {
-      name: this.name,
-      time: () => scale * base.time,
-      draw: failover,
-    });
+    const candidate = aimedCandidate(request, { ...FAILOVER, time: () => scale * base.time });
     if (candidate === undefined) return undefined;
     return {
       candidate,
@@ -52,10 +49,4 @@ export class FailoverMutator implements Mutator {
     if (observed?.situations?.['new leader'] !== undefined) this.#seedCount++;
     this.#isDone ||= course?.reactions.election !== undefined;
   }
-}
-
-function failover(scene: Scene): Draft {
-  const timing = once(scene, 0.15 * scene.time, 0.6 * scene.time);
-  const faults = allowed(scene, 'pause', 'partition', 'crash').slice(0, 1);
-  return { nemesis: faults.map((fault) => entry({ ...takeAway(fault, 'leader', scene), ...timing })) };
 }

@@ -23,6 +23,7 @@ import {
   oneFault,
   takeAway,
   type Draft,
+  type Scenario,
   type Scene,
 } from './scene.ts';
 
@@ -155,6 +156,16 @@ export function oneAway(scene: Scene): Draft {
   const target = space.hasRoles && chance(50, random) ? 'leader' : 'one';
   return oneFault({ ...takeAway(fault, target, scene), ...once(scene, 0.05 * window, 0.95 * window) });
 }
+
+/** Only takes the leader away, so that the failover can be measured. It uses the first of `families` that the plan allows. */
+export const failover = (...families: FaultName[]): Scenario => ({
+  name: 'failover',
+  draw(scene) {
+    const timing = once(scene, 0.15 * scene.time, 0.6 * scene.time);
+    const faults = allowed(scene, ...families).slice(0, 1);
+    return { nemesis: faults.map((fault) => entry({ ...takeAway(fault, 'leader', scene), ...timing })) };
+  },
+});
 
 /** Kills all nodes at once, again and again, so that no peer can repair what one has lost. */
 export function blackout(scene: Scene): Draft {
