@@ -11,6 +11,9 @@ const DISPLAY_LIMITS = { dumps: 3, stacks: 6, frames: 16 } as const;
 const STARTUP_FRAME =
   /^(_start|_*libc_start_\w+|start_thread|_*(GI___)?clone3?|runtime\.(goexit|mstart\d?|rt0_go))$/;
 
+/** Go parks its threads in these packages. What its goroutines wait for is not on the stack of any thread. */
+const GO_RUNTIME_FRAME = /^(runtime[./]|os\/signal\.)/;
+
 /** Returns the stacks of the threads involved, and the command that opens or makes a core file. */
 export function stackLines(dumps: readonly Dump[], folder: string): readonly string[] {
   const displayPath = relative(process.cwd(), folder) || '.';
@@ -46,7 +49,11 @@ function gdbLine(dump: Dump, folder: string): string {
 
 function dumpLines(dump: Dump, folder: string): readonly string[] {
   const stacks = new Map<string, DumpedThread[]>();
-  for (const thread of dump.threads.filter(({ isInvolved }) => isInvolved)) {
+  const { idle = [], shown = [] } = Object.groupBy(
+    dump.threads.filter(({ isInvolved }) => isInvolved),
+    (thread) => (dump.cause === 'stall' && isIdleInGo(thread) ? 'idle' : 'shown'),
+  );
+  for (const thread of shown) {
     const key = JSON.stringify([thread.call, thread.frames, thread.callers, thread.monitor]);
     stacks.getOrInsert(key, []).push(thread);
   }
@@ -55,8 +62,16 @@ function dumpLines(dump: Dump, folder: string): readonly string[] {
     headingOf(dump),
     ...[...stacks.values()].slice(0, DISPLAY_LIMITS.stacks).flatMap(threadLines),
     ...(omittedCount > 0 ? [`  and ${plural(omittedCount, 'more stack')} in ${STACKS_FILE}`] : []),
+    ...(idle.length > 0 ? [`  ${plural(idle.length, 'thread')} idle in Go's runtime`] : []),
     ...(dump.core === undefined ? [] : [gdbLine(dump, folder)]),
   ];
+}
+
+function isIdleInGo({ call, frames = [] }: DumpedThread): boolean {
+  const own = frames.filter((frame) => !isStartup(frame));
+  return (
+    call !== undefined && own.length > 0 && own.every((frame) => GO_RUNTIME_FRAME.test(frame.function ?? ''))
+  );
 }
 
 /** `threads` have the same stack. */
