@@ -34,7 +34,7 @@ import type { SessionDetails } from './sessions/sessions.ts';
 import type { RacesDetails } from './races/races.ts';
 
 /** The details of one object, for the checkers that judge each key separately. */
-interface ObjectDetailsByChecker {
+export interface ObjectDetailsByChecker {
   'acked-queue': BreachDetails;
   'acked-queue-strict': BreachDetails;
   'regular-register': BreachDetails;
@@ -50,7 +50,7 @@ interface ObjectDetailsByChecker {
 }
 
 /** The checkers whose details other code reads. */
-type DetailsByChecker = {
+export type DetailsByChecker = {
   [Name in keyof ObjectDetailsByChecker]: ObjectsDetails<ObjectDetailsByChecker[Name]>;
 } & {
   assertions: AssertionsDetails;

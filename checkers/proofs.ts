@@ -4,13 +4,14 @@
  */
 import type { BreachDetails, RuleViolation } from './breaches.ts';
 import { traitsOfCheck } from './catalogue.ts';
-import { detailsOf, worstObjectOf } from './details.ts';
+import type { DetailsByChecker, ObjectDetailsByChecker } from './details.ts';
+import type { CitedObservation } from './invariants/status/observation.ts';
 import { operationsInWording } from './named-operations.ts';
 import type { RecordDetails } from './gfs/record-append.ts';
 import type { RegionDetails } from './gfs/gfs-regions.ts';
-import type { KeyDetails, LinearizableDetails, OperationDetails } from './linearizable/details.ts';
+import type { CounterexampleDetails, LinearizableDetails } from './linearizable/details.ts';
 import type { MapReduceDetails } from './mapreduce/mapreduce-output.ts';
-import { operationsOfElementProof, type ElementProof, type ElementProofs } from './objects/element-proofs.ts';
+import type { ElementProof, ElementProofs, SourceProof } from './objects/element-proofs.ts';
 import type { ObjectsDetails } from './objects/objects.ts';
 import type { SetFullDetails } from './objects/set-full.ts';
 import type { AnswersDetails } from './run/answers.ts';
@@ -18,8 +19,6 @@ import type { UnreadableDetails } from './run/unreadable.ts';
 import type { SessionDetails } from './sessions/sessions.ts';
 import type { CitedOperations, ProofForm } from './traits.ts';
 import type { CheckResult } from './types.ts';
-import { getOwnProperty, listAt } from '../history/json.ts';
-import type { Json } from '../history/op.ts';
 
 /** A fresh result, or one that was read from a file. */
 type Check = Pick<CheckResult, 'checker' | 'summary'> & { readonly details: unknown };
@@ -39,10 +38,31 @@ export interface ProofOperations {
 type Index = number | null | undefined;
 type Draft = { readonly [Member in 'failing' | 'involved' | 'related']?: readonly Index[] };
 
+/**
+ * Details as an old or edited `verdict.json` may have them: any part can be absent, and a list may be none. The type makes a
+ * reader use `?.` and `list`, so that none can throw.
+ */
+type Stored<T> =
+  | null
+  | undefined
+  | (T extends readonly (infer Item)[]
+      ? { readonly [at: number]: Stored<Item> }
+      : T extends object
+        ? { readonly [Name in keyof T]?: Stored<T[Name]> }
+        : T);
+
+type ObjectDetails<Name extends keyof ObjectDetailsByChecker> = ObjectDetailsByChecker[Name];
+
 /** Returns the proofs of an invalid result, such as one for each key. The first is that of its first anomaly. */
 export function proofsOf(check: Check): readonly ProofOperations[] {
-  const drafts = storedProofsOf(check);
-  if (drafts !== undefined) return drafts.map(completed);
+  const { proof } = traitsOfCheck(check.checker);
+  const cited = stored<{ cited: CitedOperations }>(check)?.cited;
+  if (cited != null) return [completed({ failing: list(cited.failing), involved: list(cited.involved) })];
+  const read = proof && READERS[proof];
+  if (read === undefined) return [];
+
+  const proofs = read(check).map(completed);
+  if (proofs.some(({ involved }) => involved.length > 0)) return proofs;
   return [{ ...completed(operationsInWording(check)), isFromWording: true }];
 }
 
@@ -60,159 +80,154 @@ function completed({ failing = [], involved = [], related = [] }: Draft): ProofO
   };
 }
 
-/**
- * Returns undefined if the details lack the proof, as those of an old or edited `verdict.json` may. A reader then fails with a TypeError.
- * So does one with a mistake, which must not cost the user a verdict: `same-operation.test.ts` requires that no fresh result falls back.
- */
-function storedProofsOf(check: Check): readonly Draft[] | undefined {
-  const { proof } = traitsOfCheck(check.checker);
-  const cited = getOwnProperty(check.details, 'cited') as CitedOperations | undefined;
-  if (cited !== undefined) return [cited];
-  if (proof === undefined) return [];
+const stored = <Details>({ details }: Check): Stored<Details> => details as Stored<Details>;
+const list = <Item>(items: { readonly [at: number]: Item } | null | undefined): readonly Item[] =>
+  Array.isArray(items) ? items : [];
+/** For a checker that judges each key separately, the details of the key with the worst verdict. */
+const worst = <Details>(check: Check): Stored<Details> =>
+  stored<ObjectsDetails>(check)?.objects?.[0]?.details as Stored<Details>;
+const endingInFailure = (involved: readonly Index[]): Draft => ({ failing: involved.slice(-1), involved });
 
-  try {
-    return READERS[proof](check);
-  } catch (error) {
-    if (error instanceof TypeError) return undefined;
-    throw error;
-  }
-}
-
-/** Each may throw a TypeError if the details have another shape. */
-const READERS: { readonly [Form in ProofForm]: (check: Check) => readonly Draft[] | undefined } = {
-  breaches: (check) => [endingInFailure(firstBreachOf(check).ops)],
+/** If a reader finds no operation, the wording of the result may name some. Forms without a reader have none. */
+const READERS: { readonly [Form in ProofForm]: ((check: Check) => readonly Draft[]) | undefined } = {
+  breaches(check) {
+    const { breaches } = worst<BreachDetails>(check) ?? stored<BreachDetails>(check) ?? {};
+    return [endingInFailure(list(breaches?.first?.[0]?.ops))];
+  },
   elements(check) {
-    const { proof } = firstElementProofOf(check);
-    if (proof !== undefined) {
-      const involved = operationsOfElementProof(proof);
-      return [
-        {
-          failing: [proof.class === 'duplicated' ? (proof.reads[1] ?? proof.reads[0]) : proof.read],
-          involved,
-        },
-      ];
-    }
-    const { order } = worstDetailsOf<Partial<SetFullDetails>>(check);
-    if (order == null) return undefined;
-    return [endingInFailure(order.kind === 'reversed' ? [order.first, order.second] : order.reads)];
+    const { proofs, order } = worst<ElementProofs & SetFullDetails>(check) ?? {};
+    if (proofs?.[0] != null) return [proofOfElement(proofs[0])];
+    if (order?.kind === 'reversed') return [endingInFailure([order.first, order.second])];
+    return [endingInFailure(list((order as Stored<{ reads: readonly number[] }>)?.reads))];
   },
   counterexample: proofsOfKeys,
   'wrong token': proofsOfKeys,
   conflict(check) {
-    const { conflict, blocked } = detailsOf([check], 'sequential')!;
-    return [endingInFailure((conflict?.length ? conflict : blocked).map(({ invoke }) => invoke))];
+    const { conflict, blocked } = stored<DetailsByChecker['sequential']>(check) ?? {};
+    return [endingInFailure(list(conflict?.[0] ? conflict : blocked).map((one) => one?.invoke))];
   },
-  sessions: ({ details }) => (details as SessionDetails).proofs.map(proofOfTable),
+  sessions: (check) => list(stored<SessionDetails>(check)?.proofs).map(proofOfTable),
   dependencies(check) {
-    const { broken, others = [] } = detailsOf([check], 'transactions')!;
-    return [...broken, ...others].map(({ transactions, failing }) => {
-      const involved = transactions.map(({ begin }) => begin).sort((a, b) => a - b);
+    const { broken, others } = stored<DetailsByChecker['transactions']>(check) ?? {};
+    return [...list(broken), ...list(others)].map((proof) => {
+      const involved = list(proof?.transactions)
+        .map((one) => one?.begin)
+        .filter((begin) => typeof begin === 'number')
+        .sort((a, b) => a - b);
       // Without a cited read, the latest transaction completes the cycle.
-      return { failing: [failing ?? involved.at(-1)], involved };
+      return { failing: [proof?.failing ?? involved.at(-1)], involved };
     });
   },
   'lost appends'(check) {
-    const { first } = detailsOf([check], 'durability')!.lost;
-    return [{ failing: [first[0]!.read], involved: first.flatMap(({ op, read }) => [op, read]) }];
+    const lost = list(stored<DetailsByChecker['durability']>(check)?.lost?.first);
+    return [{ failing: [lost[0]?.read], involved: lost.flatMap((one) => [one?.op, one?.read]) }];
   },
   'wrong total'(check) {
-    const { errors, proof } = worstObjectOf([check], 'bank')!.details;
-    return [
-      {
-        failing: [errors.first[0]!.invoked],
-        involved: [proof?.previous, proof?.transfer, proof?.last.invoked],
-      },
-    ];
+    const { errors, proof } = worst<ObjectDetails<'bank'>>(check) ?? {};
+    const involved = [proof?.previous, proof?.transfer, proof?.last?.invoked];
+    return [{ failing: [errors?.first?.[0]?.invoked], involved }];
   },
   bounds(check) {
-    const { errors, additions } = worstObjectOf([check], 'counter')!.details;
-    return [{ failing: [errors.first[0]!.invoked], involved: [additions?.certain.last] }];
+    const { errors, additions } = worst<ObjectDetails<'counter'>>(check) ?? {};
+    return [{ failing: [errors?.first?.[0]?.invoked], involved: [additions?.certain?.last] }];
   },
   'wrong sums'(check) {
-    const { wrong, nodes, additions } = detailsOf([check], 'final-sum')!;
-    return [{ failing: wrong.map((node) => nodes[node]!.index), involved: [additions?.certain.last] }];
+    const { wrong, nodes, additions } = stored<DetailsByChecker['final-sum']>(check) ?? {};
+    const failing = list(wrong).map((node) => (typeof node === 'string' ? nodes?.[node]?.index : undefined));
+    return [{ failing, involved: [additions?.certain?.last] }];
   },
   'earlier time'(check) {
-    const { before, after } = worstObjectOf([check], 'ticks')!.details.backwards.first[0]!;
-    return [endingInFailure([before, after])];
+    const step = worst<ObjectDetails<'ticks'>>(check)?.backwards?.first?.[0];
+    return [endingInFailure([step?.before, step?.after])];
   },
   'repeated id'(check) {
-    const involved = worstObjectOf([check], 'unique-ids')!.details.duplicated.first[0]!.to.map(
-      ({ index }) => index,
-    );
+    const copies = worst<ObjectDetails<'unique-ids'>>(check)?.duplicated?.first?.[0]?.to;
+    const involved = list(copies).map((one) => one?.index);
     return [{ failing: [involved[1]], involved }];
   },
-  'wrong echo': (check) => [{ failing: [worstObjectOf([check], 'echo')!.details.wrong.first[0]!.index] }],
-  'wrong answer': ({ details }) => [{ failing: [(details as AnswersDetails).wrong.first[0]!.index] }],
-  'wrong output': (check) => [endingInFailure(worstDetailsOf<MapReduceDetails>(check).violations[0]!.ops)],
+  'wrong echo': (check) => [{ failing: [worst<ObjectDetails<'echo'>>(check)?.wrong?.first?.[0]?.index] }],
+  'wrong answer': (check) => [{ failing: [stored<AnswersDetails>(check)?.wrong?.first?.[0]?.index] }],
+  'wrong output': (check) => [endingInFailure(list(worst<MapReduceDetails>(check)?.violations?.[0]?.ops))],
   'wrong region'(check) {
-    const { read, write, after, other } = worstDetailsOf<RegionDetails>(check).bad.first[0]!;
+    const { read, write, after, other } = worst<RegionDetails>(check)?.bad?.first?.[0] ?? {};
     return [{ failing: [read], involved: [write, after, other] }];
   },
   'wrong record'(check) {
-    const { read, append } = worstDetailsOf<RecordDetails>(check).bad.first[0]!;
+    const { read, append } = worst<RecordDetails>(check)?.bad?.first?.[0] ?? {};
     return [{ failing: [read], involved: [append] }];
   },
-  'unreadable key'({ details }) {
-    const { written, failed } = (details as UnreadableDetails).unreadable.first[0]!;
+  'unreadable key'(check) {
+    const { written, failed } = stored<UnreadableDetails>(check)?.unreadable?.first?.[0] ?? {};
     return [endingInFailure([written, failed])];
   },
-  // A user's check may name its operations only in its summary.
-  'own choice'({ details }) {
-    const invocations = listAt(details as Json, 'conflict').map(
-      (one) => getOwnProperty(one, 'invoke') as Index,
-    );
-    return invocations.length === 0 ? undefined : [endingInFailure(invocations)];
-  },
+  'own choice': (check) => [
+    endingInFailure(
+      list(stored<{ conflict: { invoke: number }[] }>(check)?.conflict).map((one) => one?.invoke),
+    ),
+  ],
   trials: (check) =>
-    detailsOf([check], 'races')!.proofs.map(({ rows }) => ({
-      failing: rows.filter(({ differs }) => differs).map(({ index }) => index),
-      involved: rows.map(({ index }) => index),
+    list(stored<DetailsByChecker['races']>(check)?.proofs).map((proof) => ({
+      failing: list(proof?.rows).map((row) => (row?.differs ? row.index : undefined)),
+      involved: list(proof?.rows).map((row) => row?.index),
     })),
   // The evidence is the system's own data, in which an `index` may be a position in a log.
   statuses: (check) =>
-    detailsOf([check], 'invariants')!
-      .invariants.flatMap(({ broken }) => broken ?? [])
+    list(stored<DetailsByChecker['invariants']>(check)?.invariants)
+      .flatMap((rule) => {
+        const { index, evidence } = rule?.broken ?? {};
+        return typeof index === 'number' ? { index, evidence } : [];
+      })
       .sort((a, b) => a.index - b.index)
-      .map(({ index, evidence }) => ({
-        failing: [index],
-        involved: listAt(evidence, 'observations')
-          .filter((one) => getOwnProperty(one, 'fields') !== undefined)
-          .map((one) => getOwnProperty(one, 'index') as Index),
-      })),
+      .map(({ index, evidence }) => {
+        const { observations } = (evidence as Stored<{ observations: CitedObservation[] }>) ?? {};
+        return {
+          failing: [index],
+          involved: list(observations).map((one) => (one?.fields ? one.index : undefined)),
+        };
+      }),
   exits: (check) =>
-    detailsOf([check], 'nodes')!
-      .ended.filter(({ isCrash, failedRestart }) => isCrash ?? failedRestart)
-      .map(({ index }) => ({ failing: [index] })),
-  cited: () => undefined,
-  stall: () => undefined,
-  outage: () => undefined,
-  rows: () => [],
-  differences: () => [],
-  'log lines': () => [],
+    list(stored<DetailsByChecker['nodes']>(check)?.ended).flatMap((end) =>
+      (end?.isCrash ?? end?.failedRestart) ? { failing: [end?.index] } : [],
+    ),
+  cited: () => [],
+  stall: () => [],
+  outage: () => [],
+  rows: undefined,
+  differences: undefined,
+  'log lines': undefined,
 };
 
-const endingInFailure = (involved: readonly Index[]): Draft => ({ failing: involved.slice(-1), involved });
-
-const worstDetailsOf = <Details>({ details }: Check): Details =>
-  (details as ObjectsDetails).objects[0]!.details as Details;
-
-function proofsOfKeys({ details }: Check): readonly Draft[] | undefined {
-  const proofOfKey = ({ counterexample, unexplained }: KeyDetails): readonly Draft[] =>
-    counterexample ? [proofOfTable(counterexample)] : unexplained ? [{ failing: [unexplained.invoke] }] : [];
-  const proofs = (details as LinearizableDetails).keys
-    .filter(({ verdict }) => verdict === 'invalid')
-    .flatMap(proofOfKey);
-  return proofs.length === 0 ? undefined : proofs;
+function proofsOfKeys(check: Check): readonly Draft[] {
+  return list(stored<LinearizableDetails>(check)?.keys).flatMap((key) => {
+    if (key?.verdict !== 'invalid') return [];
+    if (key.counterexample) return proofOfTable(key.counterexample);
+    return key.unexplained ? { failing: [key.unexplained.invoke] } : [];
+  });
 }
 
-function proofOfTable(table: {
-  readonly blocked: number;
-  readonly operations: readonly OperationDetails[];
-  readonly related?: readonly number[];
-}): Draft {
-  const { blocked, operations, related = [] } = table;
-  return { failing: [blocked], involved: operations.map(({ invoke }) => invoke), related };
+function proofOfTable(
+  table: Stored<Pick<CounterexampleDetails, 'blocked' | 'operations' | 'related'>>,
+): Draft {
+  const involved = list(table?.operations).map((one) => one?.invoke);
+  return { failing: [table?.blocked], involved, related: list(table?.related) };
+}
+
+function proofOfElement(proof: NonNullable<Stored<ElementProof>>): Draft {
+  switch (proof.class) {
+    case 'lost':
+    case 'stale': {
+      const writes = list(proof.writes).flatMap((group) => [group?.first, group?.last]);
+      return endingInFailure([...writes, proof.witness?.read, proof.read]);
+    }
+    case 'duplicated': {
+      const reads = list(proof.reads);
+      return { failing: [reads[1] ?? reads[0]], involved: [...list(proof.writes?.first), ...reads] };
+    }
+    default: {
+      const { write, read } = proof as NonNullable<Stored<SourceProof>>;
+      return endingInFailure([write, read]);
+    }
+  }
 }
 
 export function firstBreachOf({ details }: Check): RuleViolation {

@@ -146,19 +146,3 @@ export function proveExcessDequeues(
     writes: { count: worst.sources, first: enqueues.slice(0, Math.min(worst.sources, MAX_CITED_COPIES)) },
   };
 }
-
-export function operationsOfElementProof(proof: ElementProof): readonly number[] {
-  switch (proof.class) {
-    case 'lost':
-    case 'stale':
-      return [
-        ...proof.writes.flatMap(({ first, last }) => [first, last]),
-        proof.witness?.read ?? [],
-        proof.read,
-      ].flat();
-    case 'duplicated':
-      return [...(proof.writes?.first ?? []), ...proof.reads];
-    default:
-      return [proof.write ?? [], proof.read].flat();
-  }
-}
