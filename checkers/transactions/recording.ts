@@ -39,6 +39,8 @@ export class Recording {
   readonly ends = new Int32List();
   readonly outcomes = new Int32List();
   readonly firstSteps = new Int32List();
+  /** By failed transaction: its error, if it has one. */
+  readonly errors = new Map<number, string>();
   /** Committed transactions, in the order of completion. */
   readonly committedTransactions = new Int32List();
   /** By step: its key, and a code that is the written element's number, or `-1 - n` for read number n. */

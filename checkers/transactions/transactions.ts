@@ -213,6 +213,8 @@ export class TransactionsChecker implements Checker {
     this.#timings.onCompletion(pairingEvent.invocation, completion);
     const transaction = this.#pendingByProcess.get(process)!;
     this.#pendingByProcess.delete(process);
+    if (completion.type === 'fail' && completion.error)
+      this.#recording.errors.set(transaction, completion.error);
     if (completion.type === 'ok')
       this.#recording.recordCommit(transaction, completion.index, completion.value);
     else

@@ -1,5 +1,6 @@
 /** Tests that the report on a history from another tool claims only what that history shows. */
 import { expect, test } from 'vitest';
+import { TransactionsChecker } from '../../checkers/transactions/transactions.ts';
 import { checkText, ednHistory } from './testing/check-text.ts';
 
 test('a running pop is not shown with a later result, which the proof does not use', async () => {
@@ -45,4 +46,21 @@ test.each([
 ])('a failed writer that began %s the read gets advice that can help', async (_, operations, advice) => {
   const report = (await checkText(ednHistory(...operations))).replaceAll(/\s+/g, ' ');
   expect(report.match(/record it as info|left from an earlier run/g)).toEqual([advice]);
+});
+
+test.each([
+  ['deadlock detected', false],
+  ['request timed out', true],
+])('a writer that failed with “%s” is said to need `info`: %s', async (error, isAdvised) => {
+  const [write, read] = [[['w', 1, 8]], [['r', 1, 8]]];
+  const checker = new TransactionsChecker();
+  const ops = [
+    { process: 1, type: 'invoke', value: write },
+    { process: 1, type: 'fail', value: write, error },
+    { process: 0, type: 'invoke', value: [['r', 1, null]] },
+    { process: 0, type: 'ok', value: read },
+  ] as const;
+  ops.forEach((op, index) => checker.push({ ...op, f: 'txn', index, time: index }));
+  const { verdict, details } = await checker.finish();
+  expect([verdict, JSON.stringify(details).includes('record it as info')]).toEqual(['invalid', isAdvised]);
 });

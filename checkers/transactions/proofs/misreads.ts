@@ -1,4 +1,5 @@
 /** Describes anomalies that need no cycle: a single read, or a pair of reads, is already impossible. */
+import { saysOutcomeIsOpen } from '../../../history/error-words.ts';
 import { isList, unwrapTag } from '../../../history/json.ts';
 import type { Json } from '../../../history/op.ts';
 import { formatOccurrenceCount } from '../../wording.ts';
@@ -57,7 +58,7 @@ const DESCRIBE_BY_ANOMALY: {
     adya: 'G1a',
     sentences: [
       `${labels.label(reader)} read ${labels.mentionElement(element)} from ${labels.keyName(key)}, which ${labels.label(other)} ${chooseVerbForWrite(labels)}, and ${labels.label(other)} failed.`,
-      hintForAbortedRead(labels, reader, other),
+      ...hintForAbortedRead(labels, reader, other),
     ],
   }),
 
@@ -149,11 +150,15 @@ function partialViewCycle(
 }
 
 /** A writer that began after the read cannot be its source, whatever its outcome. */
-function hintForAbortedRead(labels: ProofLabels, reader: number, writer: number): string {
-  const { begins, ends } = labels.recording;
-  return ends.at(reader) >= 0 && ends.at(reader) < begins.at(writer)
-    ? `${labels.label(writer)} began only after ${labels.label(reader)} had ended, so the value may be left from an earlier run.`
-    : 'If a transaction that timed out was recorded as fail, record it as info.';
+function hintForAbortedRead(labels: ProofLabels, reader: number, writer: number): readonly string[] {
+  const { begins, ends, errors } = labels.recording;
+  if (ends.at(reader) >= 0 && ends.at(reader) < begins.at(writer))
+    return [
+      `${labels.label(writer)} began only after ${labels.label(reader)} had ended, so the value may be left from an earlier run.`,
+    ];
+  const error = errors.get(writer);
+  const mayHaveTimedOut = error === undefined || saysOutcomeIsOpen(error);
+  return mayHaveTimedOut ? ['If a transaction that timed out was recorded as fail, record it as info.'] : [];
 }
 
 function chooseVerbForWrite({ recording }: ProofLabels): string {
