@@ -12,14 +12,17 @@ import { withoutTags } from '../../history/notation.ts';
 import type { Json, ProcessId } from '../../history/op.ts';
 import { CHANCE, combineConclusions, DEFECT, INVALID, valid, type Conclusion } from '../conclusion.ts';
 import type { CheckResult, Verdict } from '../types.ts';
-import { plural } from '../../history/wording.ts';
+import { formatWithCommas, plural } from '../../history/wording.ts';
+import type { Reason } from './reasons/reason.ts';
 import type { RecordedOperations } from './recorded-operations.ts';
 
 export type LinearizableDetails = {
   readonly model: string;
   /** The initial state, as the model describes it. */
   readonly initial?: string;
+  /** Those that were compared. The others of the `invoked` had neither an effect nor a result. */
   readonly operations: number;
+  readonly invoked?: number;
   /** Invalid keys come first, earliest violation first, followed by keys without a verdict. */
   readonly keys: readonly KeyDetails[];
   /** The keys whose first violation is a read of an impossible value, checked again without such reads. */
@@ -61,11 +64,10 @@ export type CounterexampleDetails = {
   readonly operations: readonly OperationDetails[];
   /** Invocation index of the operation that cannot be linearized. */
   readonly blocked: number;
-  /**
-   * Invocation indices of the further operations of the proof (`related.ts`). Absent for a user's model, and
-   * after a check in segments.
-   */
-  readonly related?: readonly number[];
+  /** `reasons/finder.ts` adds it, once. It takes another pass over the history, for which a verdict need not wait. */
+  reason?: Reason;
+  /** Invocation indices of the operations that the reason cites, and that `operations` lacks. */
+  related?: readonly number[];
   /** The possible states when the blocked operation completes. Operations are given by invocation index. */
   readonly configurations: readonly FinalConfiguration[];
   /** What the operations in flight would do in those states. */
@@ -214,12 +216,18 @@ function counterexampleDetails(
   };
 }
 
-export function resultSummary({ model, keys, operations, segmented }: LinearizableDetails): string {
+export function resultSummary(details: LinearizableDetails): string {
+  const { model, keys, operations, invoked = operations, segmented } = details;
   const { key, verdict, reason, counterexample, unexplained } = keys[0]!;
   const keySuffix = key === '' ? '' : ` on key ${JSON.stringify(key)}`;
   switch (verdict) {
-    case 'valid':
-      return `${plural(operations, 'operation')} on ${plural(keys.length, 'key')} ${operations === 1 ? 'is' : 'are'} linearizable${segmented ? ' (checked in segments)' : ''}`;
+    case 'valid': {
+      const idle =
+        invoked > operations
+          ? `; ${formatWithCommas(invoked - operations)} of them had no effect or result`
+          : '';
+      return `${plural(invoked, 'operation')} on ${plural(keys.length, 'key')} ${invoked === 1 ? 'is' : 'are'} linearizable${segmented ? ' (checked in segments)' : ''}${idle}`;
+    }
     case 'invalid': {
       const others = keys.filter((other) => other.verdict === 'invalid').length - 1;
       const moreSuffix = others > 0 ? `, and ${others} more ${others === 1 ? 'key' : 'keys'}` : '';

@@ -124,7 +124,6 @@ test('an invalid linearizability result has the key and a minimal counterexample
     minimal: true,
     confirmed: true,
     reducer: 'minimal',
-    related: [],
     inFlight: [{ id: 5, step: 'illegal' }],
   });
 });

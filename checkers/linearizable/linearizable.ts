@@ -6,7 +6,7 @@
  */
 import type { CheckedPartition, Model } from 'porcupine-ts';
 import { isList } from '../../history/json.ts';
-import type { Op } from '../../history/op.ts';
+import { isClientOp, type Op } from '../../history/op.ts';
 import { withCaveats } from '../caveats.ts';
 import { DEFECT, TOO_FEW_OPERATIONS } from '../conclusion.ts';
 import { MalformedHistoryError } from '../pairing.ts';
@@ -18,7 +18,6 @@ import { holdHistory } from './held-histories.ts';
 import { OperationPairing } from './operations.ts';
 import { checkInParallel, type ParallelOptions } from './parallel.ts';
 import type { RecordedOperations } from './recorded-operations.ts';
-import { relatedOperations } from './related.ts';
 import { describeWhatStillHolds } from './still-holds.ts';
 
 export type { CounterexampleDetails, KeyDetails, LinearizableDetails, OperationDetails } from './details.ts';
@@ -38,7 +37,7 @@ export class LinearizabilityChecker implements Checker {
   readonly #options: LinearizableOptions;
   readonly #pairing: OperationPairing;
   #malformedError: MalformedHistoryError | undefined;
-  #failedByKey: ReadonlyMap<string, readonly Op[]> | undefined;
+  #invoked = 0;
 
   /**
    * `model` is the sequential specification of a single key, with the inputs and outputs that `operations.ts` defines.
@@ -51,6 +50,7 @@ export class LinearizabilityChecker implements Checker {
 
   push(op: Op): void {
     if (this.#malformedError) return;
+    if (op.type === 'invoke' && isClientOp(op)) this.#invoked++;
     try {
       this.#pairing.push(op);
     } catch (error) {
@@ -92,39 +92,25 @@ export class LinearizabilityChecker implements Checker {
           )
         : undefined;
     const result = buildCheckResult(this.#model, {
+      invoked: this.#invoked,
       operations: operations.length,
-      keys: checked.partitions.map((partition, i) => this.#keyDetails(partition, i, operations)),
+      keys: checked.partitions.map((partition) => this.#keyDetails(partition, operations)),
       ...(stillHolds !== undefined && { stillHolds }),
       elapsed: checked.elapsed,
     });
     return withCaveats(result, this.#pairing.caveats);
   }
 
-  #keyDetails(partition: CheckedPartition, position: number, operations: RecordedOperations): KeyDetails {
+  #keyDetails(partition: CheckedPartition, operations: RecordedOperations): KeyDetails {
     const details = keyDetails(partition, operations, this.#model);
-    const { key, counterexample, longest } = details;
-    if (counterexample === undefined || isUserModel(this.#model)) return details;
+    const { key, counterexample: proof } = details;
+    if (proof === undefined || isUserModel(this.#model) || operations.length <= LONG_HISTORY) return details;
 
-    const related = relatedOperations(
-      this.#model,
-      operations.recording.read().partitions[position]!.view,
-      (this.#failedByKey ??= groupByKey(this.#pairing.failedUpdates)).get(key) ?? [],
-      operations.findAll(new Set([counterexample.blocked])).get(counterexample.blocked)!,
-      longest,
-    ).filter((index) => !counterexample.operations.some(({ invoke }) => invoke === index));
-    const proof = { ...counterexample, related };
     const seen = new Set(
       proof.operations.flatMap(({ value, result }) => [result, isList(value) ? value[0] : value]),
     );
     const object = this.#model.keyOf === undefined ? undefined : key;
-    if (operations.length > LONG_HISTORY)
-      holdHistory(proof, (onOp) => this.#pairing.replay(object, seen, onOp));
-    return { ...details, counterexample: proof };
+    holdHistory(proof, (onOp) => this.#pairing.replay(object, seen, onOp));
+    return details;
   }
-}
-
-function groupByKey(ops: readonly Op[]): ReadonlyMap<string, readonly Op[]> {
-  const groups = new Map<string, Op[]>();
-  for (const op of ops) if (!groups.get(op.key ?? '')?.push(op)) groups.set(op.key ?? '', [op]);
-  return groups;
 }

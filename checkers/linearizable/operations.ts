@@ -151,7 +151,7 @@ const MAY_WRITE_NULL = ['delete', 'put', 'write'];
 /** Takes the ops of a history one by one, in order. */
 export class OperationPairing {
   /** The invocations of failed updates. They are no operations of the model, but a proof may cite them. */
-  readonly failedUpdates: Op[] = [];
+  readonly #failedUpdates: Op[] = [];
   /** With those, what an explanation needs beside the operations of known outcome. */
   readonly #otherOps: Op[] = [];
   readonly #reader: OperationReader;
@@ -194,7 +194,7 @@ export class OperationPairing {
    * nothing. `seen` has the values that the proof observes, which another key may have been given. Call after `finish`.
    */
   replay(key: string | undefined, seen: ReadonlySet<Json | undefined>, onOp: (op: Op) => void): void {
-    const others = [...this.failedUpdates, ...this.#otherOps].sort((a, b) => b.index - a.index);
+    const others = [...this.#failedUpdates, ...this.#otherOps].sort((a, b) => b.index - a.index);
     this.#operations.replayKnown(key, seen, (op) => {
       while (others.length > 0 && others.at(-1)!.index < op.index) onOp(others.pop()!);
       onOp(op);
@@ -204,7 +204,7 @@ export class OperationPairing {
 
   #addFailed(invocation: Op, completion: Op): void {
     if ((invocation.value ?? null) === null && !MAY_WRITE_NULL.includes(invocation.f)) return;
-    this.failedUpdates.push(invocation);
+    this.#failedUpdates.push(invocation);
     this.#otherOps.push(completion);
   }
 

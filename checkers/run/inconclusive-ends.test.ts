@@ -6,7 +6,7 @@ import { parseOps } from '../testing/ops.ts';
 import { NonVacuityChecker } from './non-vacuity.ts';
 
 test.each<[end: string, verdict: string, summary: string]>([
-  ['', 'valid', '1 ok ops'],
+  ['', 'valid', '1 of 1 operation ok'],
   ['2 runner info cut-off', 'unknown', 'ended before its final operations had finished'],
   ['2 runner info gave-up', 'unknown', 'the workload was ended early'],
   ['2 host info lost', 'unknown', 'lost control of a node'],

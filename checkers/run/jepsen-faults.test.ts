@@ -55,7 +55,7 @@ test('a fault in a Jepsen history counts towards a conclusive run even without a
       20 nemesis info   start-partition
       30 nemesis info   start-partition`),
   );
-  expect([verdict, summary]).toEqual(['valid', '1 ok ops, 1 fault recorded']);
+  expect([verdict, summary]).toEqual(['valid', '1 of 1 operation ok, 1 fault recorded']);
 });
 
 test('a Jepsen membership fault lasts until every node that left has joined again', () => {

@@ -216,7 +216,7 @@ test('the check that a run tested enough (non-vacuity) reports manual interventi
     parseOps(text),
   );
   expect(verdict).toBe('valid');
-  expect(summary).toBe('1 ok ops; the workload was paused for 1.5 s; ended early, at 2.0 s');
+  expect(summary).toBe('1 of 1 operation ok; the workload was paused for 1.5 s; ended early, at 2.0 s');
 });
 
 test('a run whose final operations ended at the step limit is inconclusive', () => {
@@ -346,10 +346,10 @@ test('only the entries of the host count strangers, reach marks and name the nee
   const entries = (process: string): string =>
     `${SUCCESSFUL_PUT}\n2 ${process} info strangers 3\n3 ${process} info reached "leader"\n4 ${process} info needed ["n1"]\n5 host info other 4\n6 host info other "leader"`;
   expect(resultOf(entries('host'), { marks: ['leader'] })).toMatchObject({
-    summary: '1 ok ops; connections from other programs closed: 3',
+    summary: '1 of 1 operation ok; connections from other programs closed: 3',
     details: { faults: { relevant: 0 } },
   });
-  expect(resultOf(entries('runner')).summary).toBe('1 ok ops');
+  expect(resultOf(entries('runner')).summary).toBe('1 of 1 operation ok');
   expect(resultOf(entries('runner')).details).not.toHaveProperty('faults.relevant');
   expect(resultOf(entries('runner'), { marks: ['leader'] }).verdict).toBe('unknown');
 });

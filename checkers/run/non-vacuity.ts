@@ -17,6 +17,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isClientOp, CAS_MISMATCH_ERROR, type Op } from '../../history/op.ts';
 import { diagnosisCaveat, withCaveats, type OwnCaveat } from '../caveats.ts';
+import { formatWithCommas, plural } from '../../history/wording.ts';
 import { CHANCE, TOO_FEW_OPERATIONS, valid } from '../conclusion.ts';
 import { Diagnosis, quoteLoggedException } from './diagnosis.ts';
 import { FailedWrites } from './failed-operations.ts';
@@ -90,6 +91,7 @@ export class NonVacuityChecker implements Checker {
   readonly #errors = new ErrorCounts();
   #hasRead = false;
   #hasFinalWrite = false;
+  #invoked = 0;
   #okOps = 0;
   #okFinalReads = 0;
   #endedEarly: number | undefined;
@@ -127,11 +129,11 @@ export class NonVacuityChecker implements Checker {
     this.#lastOpTime = op.time;
     this.#operations.push(op);
     if (isClientOp(op)) {
-      if (op.type === 'ok') {
+      if (op.type === 'invoke') this.#invoked++;
+      else if (op.type === 'ok') {
         this.#okOps++;
         if (this.#isInFinalReads) this.#okFinalReads++;
-      } else if (op.type !== 'invoke' && !this.#isInFinalReads && op.error !== CAS_MISMATCH_ERROR)
-        this.#errors.add(op.error);
+      } else if (!this.#isInFinalReads && op.error !== CAS_MISMATCH_ERROR) this.#errors.add(op.error);
       this.#functionOutcomes.push(op);
       if (!this.#requirements.workload) {
         this.#hasRead ||= this.#isResult(op);
@@ -222,7 +224,7 @@ export class NonVacuityChecker implements Checker {
     const summary =
       lacks.length > 0
         ? `inconclusive run: ${lacks[0]}${moreSuffix}`
-        : `${this.#okOps} ok ops${faults.summary}${this.#describeInterruptions()}`;
+        : `${formatWithCommas(this.#okOps)} of ${plural(this.#invoked, 'operation')} ok${faults.summary}${this.#describeInterruptions()}`;
 
     const caveats: OwnCaveat[] = [
       ...diagnosis.map((reason) => diagnosisCaveat(reason)),

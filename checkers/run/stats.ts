@@ -5,6 +5,7 @@
  */
 import { ProcessMap } from '../../history/by-process.ts';
 import { isClientOp, type Op, type OpType } from '../../history/op.ts';
+import { formatWithCommas } from '../../history/wording.ts';
 import { FunctionNameMap } from '../by-function.ts';
 import { valid } from '../conclusion.ts';
 import type { Checker, CheckResult } from '../types.ts';
@@ -133,7 +134,7 @@ class OperationTally {
 }
 
 function summaryOf({ ok, fail, info, open, okPerSecond, latency }: FunctionStats, seconds: number): string {
-  const ended = `${ok} ok, ${fail} fail, ${info + open} unknown`;
+  const ended = `${formatWithCommas(ok)} ok, ${formatWithCommas(fail)} fail, ${formatWithCommas(info + open)} unknown`;
   // In a history without timestamps, all ops have the same time.
   if (seconds === 0) return ended;
   if (!latency) return `${ended} in ${seconds.toFixed(1)} s`;

@@ -328,7 +328,8 @@ async function checkOps(ops: readonly Op[], checkRequest: CheckRequest): Promise
     const weaker = results.find(
       (check) => check.verdict === 'invalid' && GUARANTEE_CHECKS.some((name) => name === check.checker),
     );
-    const explainer = weaker === undefined ? Explainer.forChecks(results) : new CheckExplainer(weaker);
+    const explainer =
+      weaker === undefined ? Explainer.forChecks(results, { init: 'option' }) : new CheckExplainer(weaker);
     for (const op of explainer === undefined ? [] : translatedOps) explainer?.push(op);
     const explanation = explainer?.finish();
     return {

@@ -5,7 +5,7 @@
  * `details`: `LinearizableDetails`, with `segmented` set.
  */
 import type { Model, UnknownReason } from 'porcupine-ts';
-import type { Op } from '../../../history/op.ts';
+import { isClientOp, type Op } from '../../../history/op.ts';
 import { withCaveats } from '../../caveats.ts';
 import { DEFECT, TOO_FEW_OPERATIONS } from '../../conclusion.ts';
 import { MalformedHistoryError } from '../../pairing.ts';
@@ -40,6 +40,7 @@ export class LongHistoryChecker implements Checker {
   readonly #segments: SegmentChecker;
   readonly #startTime = performance.now();
   #malformedError: MalformedHistoryError | undefined;
+  #invoked = 0;
 
   constructor(
     model: Model,
@@ -63,6 +64,7 @@ export class LongHistoryChecker implements Checker {
 
   push(op: Op): void {
     if (this.#malformedError) return;
+    if (op.type === 'invoke' && isClientOp(op)) this.#invoked++;
     try {
       this.#segments.push(op);
     } catch (error) {
@@ -78,6 +80,7 @@ export class LongHistoryChecker implements Checker {
     if (keys.length === 0) return createUnknownResult(TOO_FEW_OPERATIONS, 'no operation to check');
     const rechecked = await this.#recheckKeys(keys.filter(({ failure }) => failure !== undefined));
     const result = buildCheckResult(this.#model, {
+      invoked: this.#invoked,
       operations: keys.reduce((sum, { operations }) => sum + operations, 0),
       keys: keys.map(
         (key) => rechecked.get(key.label) ?? this.#keyDetails(key, key.reason, key.explainedCount),

@@ -1,6 +1,6 @@
 /**
  * Names the kinds of violation in a history that is not linearizable. The checker finds the first violation of each key,
- * and its explanation gives it a name. Later reads of such a key are searched for values that no order can explain.
+ * and its reason gives it a name. Later reads of such a key are searched for values that no order can explain.
  * If the first violation is such a read, the key is checked again without those reads. In a run that goes on past violations, so
  * does the check (`later-violations.ts`), because a known violation must not hide a new one.
  */
@@ -9,13 +9,15 @@ import { firstOfEachKind, type Anomaly } from '../../../checkers/anomalies.ts';
 import { withCaveats, type OwnCaveat } from '../../../checkers/caveats.ts';
 import type { KeyDetails, LinearizableDetails } from '../../../checkers/linearizable/linearizable.ts';
 import { resultSummary } from '../../../checkers/linearizable/details.ts';
+import { blockedValueOf, objectKeyOf, ReasonFinder } from '../../../checkers/linearizable/reasons/finder.ts';
+import { GENERAL_PATTERN } from '../../../checkers/linearizable/reasons/reason.ts';
+import { valueWrittenBy } from '../../../checkers/linearizable/reasons/versions.ts';
+import { identityKey } from '../../../checkers/identity.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { isClientOp, type Op } from '../../../history/op.ts';
 import type { JudgeOptions } from '../judge.ts';
-import { Explainer, objectKeyOf } from './linearizable.ts';
 import { findImpossibleReads, READ_FUNCTIONS } from './impossible-reads.ts';
 import { violationsOf } from './later-violations.ts';
-import { GENERAL_PATTERN } from './phrases.ts';
 import { formerPatternOf } from '../../migrations/known/check-kinds.ts';
 
 const UNJUDGED: OwnCaveat = {
@@ -53,12 +55,23 @@ export async function withLinearizableAnomalies<T extends CheckWithDetails>(
   const keys = details.keys.filter(({ verdict }) => verdict === 'invalid');
   const objects = new Map(keys.map((key) => [objectKeyOf(key, details), [] as Op[]]));
   const context: Op[] = [];
+  // A value that was never written to its key may have been written to another.
+  const observedIn = ({ counterexample }: KeyDetails) =>
+    counterexample && identityKey(blockedValueOf(counterexample));
+  const observed = new Set(keys.map(observedIn));
+  const firstWrites = new Map<unknown, Op>();
   await read((op) => {
-    if (isClientOp(op)) (objects.get(undefined) ?? objects.get(op.key ?? ''))?.push(op);
-    else if (op.f !== 'node.status') context.push(op);
+    if (!isClientOp(op)) return void (op.f !== 'node.status' && context.push(op));
+    (objects.get(undefined) ?? objects.get(op.key ?? ''))?.push(op);
+    const written = op.type === 'invoke' ? identityKey(valueWrittenBy(op) ?? null) : null;
+    if (observed.has(written!)) firstWrites.getOrInsert(written, op);
   });
   const opsOf = (key: KeyDetails): Op[] => objects.get(objectKeyOf(key, details))!;
-  const anomalyOf = (key: KeyDetails): Anomaly => firstAnomaly(details, key, [...context, ...opsOf(key)]);
+  const anomalyOf = (key: KeyDetails): Anomaly => {
+    const write = firstWrites.get(observedIn(key));
+    const isElsewhere = write !== undefined && write.key !== opsOf(key)[0]?.key && !objects.has(undefined);
+    return anomalyIn(details, key, [...context, ...opsOf(key), ...(isElsewhere ? [write] : [])]);
+  };
   const impossible = new Map([...objects.values()].map((ops) => [ops, findImpossibleReads(details, ops)]));
   const { model } = options.workload;
   const deadline = performance.now() + options.timeout;
@@ -77,7 +90,8 @@ export async function withLinearizableAnomalies<T extends CheckWithDetails>(
       if (found.counterexample !== undefined && (indexes.size === 0 || failsAtRead(found))) {
         // Stale reads can be many, and the nearby operations are enough to recognize one.
         const isUsual =
-          hasStaleRead(all) && isStaleness(firstAnomaly(details, found, [...context, ...nearOps]), found);
+          hasStaleRead(all) &&
+          isStaleness(anomalyIn(details, withOwnProof(found), [...context, ...nearOps]), found);
         const anomaly = isUsual ? undefined : anomalyOf(found);
         if (anomaly !== undefined && !(hasStaleRead(all) && isStaleness(anomaly, found))) {
           const proof = all.some(({ kind }) => kind === anomaly.kind) ? undefined : await prove();
@@ -111,6 +125,12 @@ const STALENESS_KINDS = [
   GENERAL_PATTERN,
 ];
 
+/** The reason that only some of the operations give must not stay with the proof. */
+const withOwnProof = (key: KeyDetails): KeyDetails => ({
+  ...key,
+  counterexample: { ...key.counterexample! },
+});
+
 /** Returns whether stale reads may be the whole cause. */
 function isStaleness({ kind }: Anomaly, { counterexample }: KeyDetails): boolean {
   return (
@@ -130,11 +150,14 @@ function failsAtRead({ counterexample }: KeyDetails): boolean {
   );
 }
 
-function firstAnomaly(linearizableDetails: LinearizableDetails, key: KeyDetails, ops: Op[]): Anomaly {
-  const details = { ...linearizableDetails, keys: [key] };
-  const explainer = Explainer.forFirstKey(details);
-  for (const op of ops.sort((a, b) => a.index - b.index)) explainer?.push(op);
-  const kind = explainer?.facts().finding.pattern ?? 'no order explains it';
-  const alias = formerPatternOf(explainer?.reason);
-  return { kind, summary: resultSummary(details), ...(alias !== undefined && { alias }) };
+/** Gives the key's counterexample a reason from `ops`, unless it has one. */
+function anomalyIn(details: LinearizableDetails, key: KeyDetails, ops: Op[]): Anomaly {
+  if (key.counterexample && !key.counterexample.reason) {
+    const finder = new ReasonFinder(details, key);
+    for (const op of ops.sort((a, b) => a.index - b.index)) finder.push(op);
+    finder.finish();
+  }
+  const { pattern: kind = GENERAL_PATTERN, name } = key.counterexample?.reason ?? {};
+  const alias = formerPatternOf(name);
+  return { kind, summary: resultSummary({ ...details, keys: [key] }), ...(alias !== undefined && { alias }) };
 }

@@ -1,14 +1,13 @@
 /**
- * Describes the operations that an explanation cites, but that its counterexample lacks, so that the views can show them as context.
+ * Describes the operations that a reason cites, but that its counterexample lacks, so that the views can show them as context.
  * A minimal counterexample often omits the update that a reader would look for, and it never has an operation that failed.
  */
 import type { OperationDetails } from '../../../checkers/linearizable/linearizable.ts';
 import { createModelByName } from '../../../checkers/linearizable/models.ts';
 import { OperationReader } from '../../../checkers/linearizable/operations.ts';
-import { indicesInText } from '../../../checkers/named-operations.ts';
 import { withoutTags } from '../../../history/notation.ts';
 import { CAS_MISMATCH_ERROR, type Op } from '../../../history/op.ts';
-import type { ObservedOperation } from './operation.ts';
+import type { ObservedOperation } from '../../../checkers/observed.ts';
 
 /** The part of an operation that a table or a timeline shows. */
 export type ContextRow = Pick<
@@ -18,23 +17,10 @@ export type ContextRow = Pick<
 
 const COMPLETION_TYPES = { ok: 'ok', refused: 'fail', mismatch: 'fail', unknown: 'info' } as const;
 
-export function contextRowsFor(
-  sentences: readonly string[],
-  operations: readonly ObservedOperation[],
-  modelName: string,
-): readonly ContextRow[] {
-  const cited = new Set(sentences.flatMap(indicesInText));
-  return operations
-    .filter(({ op, isInProof }) => cited.has(op) && !isInProof)
-    .map((operation) => ({
-      invoke: operation.op,
-      complete: operation.end === Infinity ? null : operation.end,
-      process: operation.process,
-      description: withoutTags(describeRow(operation, modelName)),
-      invoked: operation.invoked,
-      completed: operation.completed ?? null,
-      node: operation.node ?? null,
-    }));
+export function contextRowOf(operation: ObservedOperation, modelName: string): ContextRow {
+  const { op: invoke, end, process, invoked, completed = null, node = null } = operation;
+  const description = withoutTags(describeRow(operation, modelName));
+  return { invoke, complete: end === Infinity ? null : end, process, description, invoked, completed, node };
 }
 
 /** Uses the model's words, like the other rows. */

@@ -8,21 +8,21 @@ import type { Op } from '../../../history/op.ts';
 import { RunFolder } from '../../store/run-folder.ts';
 import type { Explanation } from '../../store/verdict.ts';
 import { readTranslatedOps, type TranslatedReadOptions } from '../interpret/operations/read-translated.ts';
-import { periodOf, sceneOf, WHOLE_RUN, type Fact, type Facts } from '../story/facts.ts';
+import { periodOf, sceneOf, type Fact, type Facts } from '../story/facts.ts';
 import { narrate } from '../story/narrator.ts';
 import { newLogLines } from '../story/new-lines.ts';
 import { CheckExplainer } from './checks/index.ts';
 import { StatusInterval } from './checks/status-interval.ts';
 import { failedChecksOf } from './evidence.ts';
-import { Explainer, type LeaderOptions } from './linearizable.ts';
+import { Explainer, type ExplainerOptions } from './linearizable.ts';
 import { LostElementExplainer } from './lost/index.ts';
-import { explainLostUpdates } from './lost/updates.ts';
-import { explainRace } from './races/index.ts';
+import { findLostUpdates } from './lost/updates.ts';
+import { raceFacts } from './races/index.ts';
 import { RunAccount } from './run-account.ts';
 
 export type { Explanation };
 
-export interface ExplainOptions extends LeaderOptions {
+export interface ExplainOptions extends ExplainerOptions {
   /** For a run: what it knows beyond its history, and the time of its logs at its start, in ms. */
   readonly run?: {
     readonly facts: readonly Fact[];
@@ -69,18 +69,18 @@ export async function explainFile(
       return { finding: explanationOf(broken[0]!), period: periodOf(transactions), scene };
     }
     const [race] = violationDetailsOf([check], 'races')?.proofs ?? [];
-    if (race !== undefined) {
-      await read();
-      return { finding: explainRace(file, race), period: { from: race.from, endTime: race.until } };
-    }
+    if (race !== undefined) return read().then(() => raceFacts(file, race));
 
     const explainer = new CheckExplainer(check);
     const interval = StatusInterval.forCheck(check);
     await read(explainer, interval);
-    const updates = check.checker === 'final-sum' ? await explainLostUpdates(file) : undefined;
-    if (updates !== undefined) return { finding: updates, period: WHOLE_RUN };
-    const facts = explainer.facts();
-    return { ...facts, events: [...(interval?.facts(file) ?? []), ...(facts.events ?? [])] };
+    const updates = check.checker === 'final-sum' ? await findLostUpdates(file) : [];
+    const { finding, events = [], ...facts } = explainer.facts();
+    return {
+      ...facts,
+      finding: updates.length > 0 ? { ...finding, pattern: 'lost update' } : finding,
+      events: [...(interval?.facts(file) ?? []), ...updates, ...events],
+    };
   };
 
   const facts = await ofProof();

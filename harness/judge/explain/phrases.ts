@@ -1,8 +1,8 @@
 /** Phrases from which explanations are built. */
 import type { Json } from '../../../history/op.ts';
 import { formatMilliseconds } from '../../../platform/text/text.ts';
-import type { ObservedOperation } from './operation.ts';
-import { differsOnlyInType, describeType, displayValue } from './value.ts';
+import type { ObservedOperation } from '../../../checkers/observed.ts';
+import { describeType, displayValue } from './value.ts';
 import { saysOutcomeIsOpen } from '../../../history/error-words.ts';
 
 export interface ViolationText {
@@ -13,9 +13,6 @@ export interface ViolationText {
   /** What the user can do if the system is meant to behave so. */
   readonly advice?: readonly string[];
 }
-
-/** The pattern of a violation that has no more specific one. */
-export const GENERAL_PATTERN = 'no order explains it';
 
 export const formatNsAsSeconds = (ns: number): string => `${(ns / 1e9).toFixed(3)} s`;
 
@@ -85,11 +82,7 @@ export function describeFailedWithEffect(operation: ObservedOperation, effect: s
   return [`${effect}, ${describeOperation(operation)}, was reported as \`fail\`${error}.`, hint];
 }
 
-/** Returns a hint if the observed value differs from a written value only in its type. */
-export function typeHint(readValue: Json, writtenValues: readonly Json[]): readonly string[] {
-  const twin = writtenValues.find((value) => differsOnlyInType(value, readValue));
-  if (twin === undefined) return [];
-  return [
-    `${displayValue(twin)} was written, but it is ${describeType(twin)}, not ${describeType(readValue)}. If they are meant to be equal, the client must return the type that it wrote.`,
-  ];
+/** The hint for a value that differs from a written one only in its type. */
+export function typeHint(readValue: Json, written: Json): string {
+  return `${displayValue(written)} was written, but it is ${describeType(written)}, not ${describeType(readValue)}. If they are meant to be equal, the client must return the type that it wrote.`;
 }

@@ -16,6 +16,7 @@ import { createModelByName } from '../../../checkers/linearizable/models.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import type { Json, Op } from '../../../history/op.ts';
 import { temporaryFolder } from '../../../testing/temporary-folder.ts';
+import { withLinearizableAnomalies } from './anomalies.ts';
 import { explainFile } from './index.ts';
 import { Explainer } from './linearizable.ts';
 import { describeScope } from '../../views/proof-scope.ts';
@@ -48,8 +49,8 @@ async function proofOf(ops: readonly Op[]) {
   const result = await check(ops);
   const explainer = Explainer.forChecks([result])!;
   for (const op of ops) explainer.push(op);
-  const { operations, related } = detailsOf([result], 'linearizable')!.keys[0]!.counterexample!;
   const { pattern, sentences } = explainer.finish();
+  const { operations, related } = detailsOf([result], 'linearizable')!.keys[0]!.counterexample!;
   return { pattern, text: sentences.join(' '), values: operations.map(({ value }) => value), related };
 }
 
@@ -60,6 +61,28 @@ test('a read of "732" has not seen a failed put of "7", but has seen a failed ap
 
   const dirty = opsOf(update('put', '73'), update('append', '2', 'fail'), get('732'));
   expect((await proofOf(dirty)).related).toContain(2);
+});
+
+test('a proof that has its reason is explained without the history, also after it was stored', async () => {
+  const ops = opsOf(update('put', '1'), update('put', '2', 'fail'), update('put', '3', 'info'), get('2'));
+  const options = { workload: { model: kv() as Model }, timeout: 10_000 };
+  const checks = await withLinearizableAnomalies([await check(ops)], (onOp) => ops.forEach(onOp), options);
+  const { pattern, sentences, context } = Explainer.forChecks(
+    JSON.parse(JSON.stringify(checks)) as CheckResult[],
+  )!.finish();
+  expect([pattern, context?.map(({ invoke }) => invoke)]).toEqual(['dirty read', [2]]);
+  expect(sentences.join(' ')).toBe((await proofOf(ops)).text);
+});
+
+test.each([
+  ['flag', 'pass --init 7.'],
+  ['option', 'pass the option `init: 7`.'],
+  ['none', 'wrote 7 to it.'],
+] as const)('advice on the initial value names what the user can set: %s', async (init, ending) => {
+  const ops = opsOf(get(7));
+  const explainer = Explainer.forChecks([await check(ops)], { init })!;
+  for (const op of ops) explainer.push(op);
+  expect(explainer.finish().sentences.at(-1)!.slice(-ending.length)).toBe(ending);
 });
 
 const rivals: readonly Step[] = [
@@ -103,14 +126,16 @@ test.each([
     const { counterexample } = detailsOf([result], 'linearizable')!.keys[0]!;
     expect(counterexample).toMatchObject({ minimal: true, confirmed: true });
 
-    const whole = Explainer.forChecks([result], { contextSize: Infinity })!;
+    // A proof keeps the reason that is found for it.
+    const [forWhole, forFile] = [structuredClone(result), structuredClone(result)];
+    const whole = Explainer.forChecks([forWhole], { contextSize: Infinity })!;
     for (const op of ops) whole.push(op);
     const expected = whole.finish();
     // The file does not exist yet, so this explanation comes from the checker's memory.
     const file = join(folder, `${at}-${Object.keys(weights).join('-')}.jsonl`);
     expect(await explainFile(file, [result])).toEqual(expected);
     writeHistory(file, ops);
-    expect(await explainFile(file, [structuredClone(result)])).toEqual(expected);
+    expect(await explainFile(file, [forFile])).toEqual(expected);
   },
 );
 
@@ -123,7 +148,7 @@ test.each([...TWINS].filter(([name]) => /^model (?:versioned|multi|log|set|uniqu
     const result = await checker.finish();
 
     const held = Explainer.forChecks([result])!;
-    const whole = Explainer.forChecks([result])!;
+    const whole = Explainer.forChecks([structuredClone(result)])!;
     expect(held.pushHeldHistory()).toBe(true);
     for (const op of ops) whole.push(op);
     expect(held.finish()).toEqual(whole.finish());

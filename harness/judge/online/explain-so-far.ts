@@ -39,5 +39,5 @@ export async function explainOnlineViolation(
     else if (op.process === process) isOver = true;
   });
   const leaderRole = options.leaderRole ?? (await loadSystem(system)).leaderRole;
-  return explainFile(file, [await check.finish()], {}, { leaderRole });
+  return explainFile(file, [await check.finish()], {}, { leaderRole, init: 'none' });
 }

@@ -2,7 +2,7 @@
 import type { StackFrame } from '../../../checkers/run/crashes/stack-frames.ts';
 import type { Fault } from '../../../checkers/run/faults.ts';
 import type { Waited } from '../../../checkers/run/waited.ts';
-import type { Op } from '../../../history/op.ts';
+import type { Json, Op } from '../../../history/op.ts';
 import type { Explanation } from '../../store/verdict.ts';
 import type { ViolationText } from '../explain/phrases.ts';
 import type { Interruption } from '../explain/service/interruptions.ts';
@@ -58,6 +58,32 @@ export interface Leader {
   readonly term: number;
 }
 
+/** For `arrived`, `lateFor` is set if the last read of the node had by then begun or ended. */
+export type Journey =
+  | { readonly fate: 'never sent' }
+  | {
+      readonly fate: 'arrived';
+      readonly sender: string;
+      readonly time: number;
+      readonly lateFor?: readonly ['began' | 'ended', number];
+    }
+  | {
+      readonly fate: 'lost' | 'down' | 'cut';
+      readonly senders: readonly string[];
+      readonly time: number;
+      readonly tries: number;
+    };
+
+/** A node's read or write of a key in one of Maelstrom's services. */
+export interface Access {
+  readonly node: string;
+  readonly service: string;
+  readonly key: Json;
+  readonly time: number;
+  /** Undefined for a read without a response. */
+  value: Json | undefined;
+}
+
 interface FactFields {
   answer: NonNullable<Explanation['answer']>;
   /** The lines that are new at the time, the most telling first. */
@@ -76,6 +102,14 @@ interface FactFields {
   resent: { invocation: Op; completion: Op; among?: number };
   /** `among` is set if the request may be unrelated, and counts the interrupted ones. */
   interrupted: Interruption & { among?: number };
+  /** The fault of a trial of requests. `moment` says how far request A had come. */
+  strike: { fault: string; moment: string | undefined; time: number };
+  /** What followed a race. `lasted` is in ms. `suspect` is the pair of the trial before the first failure. */
+  aftermath: { time: number; lasted: number; hasDamaged: boolean; suspect: string | undefined };
+  /** What became of a lost element on its way to `nodes`. Only the first element's must be told. */
+  delivery: { element: Json; nodes: readonly string[]; isFirst: boolean; journey: Journey };
+  /** A node of a counter wrote to a service what it had derived from an outdated `read`. `further` more such writes are not told. */
+  'lost update': { read: Access; write: Access; replaced: Access; isFirst: boolean; further: number };
   'always throws': { f: string; attempts: number; thrown: number; error: string; place: string };
   exception: { stack: readonly StackFrame[] };
   /** `further` says what else each node ran for the operation. */
@@ -96,6 +130,8 @@ interface FactFields {
   waited: Waited;
   /** An add that was kept overlapped the lost one, in a run without faults. */
   overlap: object;
+  /** The value that was read first may have been there from the start. */
+  'initial value': { value: Json; init: 'flag' | 'option' };
   /** A stricter rule than the broken one would have failed too. */
   hint: { text: string };
   'plan warning': { text: string };

@@ -5,10 +5,13 @@ import { stopKindOf } from '../../../checkers/run/fault-sentences.ts';
 import type { Fault } from '../../../checkers/run/faults.ts';
 import { waitSentence } from '../../../checkers/run/waited.ts';
 import { formatNsAsSeconds } from '../../../checkers/wording.ts';
+import { formatValue } from '../../../history/notation.ts';
 import type { OpAttempt } from '../../../history/op.ts';
 import { joinWithAnd, plural } from '../../../history/wording.ts';
 import type { LoggedRequest } from '../../../nemesis/moments/requests.ts';
 import { ANY_REQUEST } from '../../../nemesis/moments/sends.ts';
+import { shellWord } from '../../../platform/text/shell-words.ts';
+import { formatMilliseconds } from '../../../platform/text/text.ts';
 import { displayValue } from '../explain/value.ts';
 import { RANKS, type Fact, type Sentence } from './facts.ts';
 
@@ -66,6 +69,28 @@ export function sentencesOf(fact: Fact): readonly Sentence[] {
       const text = `${node} sent ${nameOf(fact.request)} to ${peer} at ${at(sent)}${fateOf(fact)}${sequelOf(fact)}${doubt(fact.among, 'interrupted request')}.`;
       return one('request', RANKS.evidence, text, sent);
     }
+    case 'strike':
+      return one(
+        'fault',
+        RANKS.always,
+        `A ${fact.fault} struck inside A${fact.moment ? `, ${fact.moment}` : ''}.`,
+        fact.time,
+      );
+    case 'aftermath':
+      return aftermathTexts(fact).flatMap((text) => one('damage', RANKS.proof, text, fact.time));
+    case 'delivery': {
+      const { isFirst, journey } = fact;
+      const time = 'time' in journey ? journey.time : undefined;
+      return one('request', isFirst ? RANKS.proof : RANKS.useful, deliveryText(fact), time);
+    }
+    case 'lost update': {
+      const { read, write, replaced, isFirst, further } = fact;
+      const [old, written, lost] = [read, write, replaced].map(({ value = null }) => displayValue(value));
+      const more =
+        further === 0 ? '' : `; ${further} more ${further === 1 ? 'was' : 'were'} lost in the same way`;
+      const text = `${write.node} read ${old} from ${displayValue(write.key)} in ${write.service} at ${at(read.time)} and wrote ${written} there at ${at(write.time)}: that replaced the ${lost} that ${replaced.node} had written at ${at(replaced.time)}${more}.`;
+      return one('damage', isFirst ? RANKS.always : RANKS.useful, text, write.time);
+    }
     case 'always throws': {
       const { f, thrown, attempts, error, place } = fact;
       const text = `No ${f} succeeded: ${thrown} of ${plural(attempts, 'attempt')} threw, the first with ${JSON.stringify(error)} in ${place}.`;
@@ -117,11 +142,53 @@ export function sentencesOf(fact: Fact): readonly Sentence[] {
         RANKS.evidence,
         'No fault was injected, and the first lost add overlapped one whose element was kept: if each reads the set and writes it back, one overwrites the other.',
       );
+    case 'initial value': {
+      const { value, init } = fact;
+      const how =
+        init === 'flag'
+          ? `--init ${shellWord(formatValue(value))}`
+          : `the option \`init: ${JSON.stringify(value)}\``;
+      return one(
+        'advice',
+        RANKS.evidence,
+        `If its initial value was ${value === null ? 'null' : displayValue(value)}, pass ${how}.`,
+      );
+    }
     case 'hint':
       return one('advice', RANKS.useful, `This may be related: ${fact.text}.`);
     case 'plan warning':
       return one('advice', RANKS.evidence, `The plan has a warning for ${fact.text}.`);
   }
+}
+
+function aftermathTexts({ lasted, hasDamaged, suspect }: Fact<'aftermath'>): readonly string[] {
+  return [
+    lasted > 0 &&
+      `The difference was still there after ${formatMilliseconds(Number(lasted.toPrecision(2)))}.`,
+    hasDamaged && 'Afterwards the service failed without concurrency too, so the run ended.',
+    suspect !== undefined &&
+      `The trial before the first failure belonged to ${suspect}, which may have done the damage.`,
+  ].filter((text) => text !== false);
+}
+
+function deliveryText({ element, nodes, journey }: Fact<'delivery'>): string {
+  const [it, there] = [displayValue(element), joinWithAnd(nodes)];
+  if (journey.fate === 'never sent') return `No node sent ${it} to ${nodes.join(' or ')}.`;
+  if (journey.fate === 'arrived') {
+    const { sender, time, lateFor } = journey;
+    const sequel = lateFor
+      ? `after its last read ${lateFor[0]} at ${at(lateFor[1])}`
+      : 'but its last read does not contain it';
+    return `${it} arrived at ${there} from ${sender} at ${at(time)}, ${sequel}.`;
+  }
+
+  const { fate, senders, time, tries } = journey;
+  const when =
+    tries === 1
+      ? ` at ${at(time)}`
+      : `${tries > senders.length ? ` ${tries} times` : ''}, last at ${at(time)},`;
+  const how = { lost: 'and the network lost it', down: 'while it was down', cut: 'into a partition' }[fate];
+  return `${joinWithAnd(senders)} sent ${it} to ${there}${when} ${how}, and did not send it again.`;
 }
 
 function doubt(among: number | undefined, noun: string): string {

@@ -12,7 +12,7 @@ interface Check {
 /** These checks derived a kind from the summary of each anomaly. */
 const NAMED_BY_SUMMARY = ['watch', 'lease', 'assertions'];
 
-/** The reasons of `explain/families.ts` whose violations at first had no pattern of their own. */
+/** The reasons of `checkers/linearizable/reasons/families.ts` whose violations at first had no pattern of their own. */
 const LATER_REASONS = [
   'whole values',
   'repeated piece',

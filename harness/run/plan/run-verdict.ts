@@ -50,6 +50,7 @@ export async function judgeRun(
   const kills = experimentOf(plan).name === 'list' ? [] : interruptions;
   const explainOptions = {
     leaderRole,
+    init: 'none' as const,
     run: {
       facts: [...kills.map((kill): Fact => ({ kind: 'kill', ...kill })), ...remarksOn(plan, checked.checks)],
       logEpoch: logEpochOf(folder.path, { host: plan.host, started: startedAt.toISOString() }) ?? 0,

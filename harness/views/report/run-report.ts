@@ -41,7 +41,6 @@ import type { ClusterData } from '../page/cluster/data.ts';
 import { readPlanToShow } from '../../secrets/plan-text.ts';
 import { FinalWait } from '../../diagnose/trace/final-wait.ts';
 import { experimentOfChecks } from '../../plan/experiment-kind.ts';
-import { checksWithTotals } from '../counts.ts';
 import { listParts } from './list-parts.ts';
 
 /** The number of message diagrams for a violation without a counterexample. Each one reads the whole message log. */
@@ -198,7 +197,7 @@ function checksForRunPage(verdict: RunVerdict, invoked: number): RunPage['checks
   // A node that exited, for example with a panic, usually explains the other results.
   const rank = (check: RunVerdict['checks'][number]): number =>
     Number(check.checker === 'nodes' && check.verdict !== 'valid');
-  const checks = checksWithTotals(verdict)
+  const checks = verdict.checks
     .toSorted((a, b) => rank(b) - rank(a))
     .map((check) => ({ ...check, summary: truncateText(check.summary) }));
   const summary = truncatedHistoryWarning(verdict, invoked);

@@ -25,7 +25,6 @@ import { foldRow, UNLIMITED_SIZE, terminalSizeOf, wrapText, type TerminalSize } 
 import { printable } from '../../../platform/text/printable.ts';
 import { sentencesBesideProof } from '../../judge/explain/proofs.ts';
 import { isMeasurement } from '../report/measurement.ts';
-import { checksWithTotals } from '../counts.ts';
 import { relevantOps } from '../report/relevant-ops.ts';
 import { unreproducedLines } from './run/unreproduced.ts';
 import { stuckSystemLines } from './stuck.ts';
@@ -82,9 +81,7 @@ export function verdictLines(
   { verbose = false, terminalSize = terminalSizeOf(), signature, listedOps }: VerdictFormat = {},
 ): readonly string[] {
   const checks = run.checks as readonly CheckResult[];
-  const passed = (checksWithTotals(run) as readonly CheckResult[]).filter(
-    ({ verdict }) => verdict === 'valid',
-  );
+  const passed = checks.filter(({ verdict }) => verdict === 'valid');
   if (verbose) {
     const details = [
       ...formatMeasurements(checks),

@@ -2,7 +2,7 @@
 import { firstBreachOf } from '../../../../checkers/proofs.ts';
 import { entryOfCheck } from '../../../../checkers/catalogue.ts';
 import type { CheckResult } from '../../../../checkers/types.ts';
-import type { ObservedOperation } from '../operation.ts';
+import type { ObservedOperation } from '../../../../checkers/observed.ts';
 import { formatCompletionTime, formatInvocationTime } from '../phrases.ts';
 import { capitalize, type ViolationExplainer } from './topic.ts';
 

@@ -6,9 +6,10 @@ import type { CheckResult } from '../../../../checkers/types.ts';
 import { formatOccurrenceCount } from '../../../../checkers/wording.ts';
 import { isList } from '../../../../history/json.ts';
 import type { Json } from '../../../../history/op.ts';
-import { mayTakeEffect, type ObservedOperation } from '../operation.ts';
+import { mayTakeEffect, type ObservedOperation } from '../../../../checkers/observed.ts';
 import { formatInvocationTime, describeFailedWithEffect, typeHint, describeOperation } from '../phrases.ts';
-import { differsOnlyInType, displayValue, isSameValue } from '../value.ts';
+import { differsOnlyInType, isSameValue } from '../../../../checkers/identity.ts';
+import { displayValue } from '../value.ts';
 import { acknowledgementSentence, describeResponse, lossSentence } from './loss.ts';
 import { capitalize, finderOf, type CheckExplanation, type ViolationExplainer } from './topic.ts';
 
@@ -166,7 +167,7 @@ function explainMissingSource(
     sentences: [
       seen,
       `${displayValue(element)} was never ${verb}.`,
-      ...typeHint(element, twin === undefined ? [] : [twin]),
+      ...(twin === undefined ? [] : [typeHint(element, twin)]),
     ],
     citedOperations: [read],
   };

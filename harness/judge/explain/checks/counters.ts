@@ -2,7 +2,7 @@
 import type { AdditionSums } from '../../../../checkers/objects/addition-sums.ts';
 import { detailsOf, worstObjectOf } from '../../../../checkers/details.ts';
 import type { CheckResult } from '../../../../checkers/types.ts';
-import type { ObservedOperation } from '../operation.ts';
+import type { ObservedOperation } from '../../../../checkers/observed.ts';
 import { describeOperation } from '../phrases.ts';
 import { plural } from '../../../../history/wording.ts';
 import { describeResponse } from './loss.ts';

@@ -5,7 +5,7 @@ import { traitsOfCheck } from '../../../../checkers/catalogue.ts';
 import { FaultLog, wasActive } from '../../../../checkers/run/faults.ts';
 import type { CheckResult } from '../../../../checkers/types.ts';
 import { isClientOp, type Op, type ProcessId } from '../../../../history/op.ts';
-import { observedOperationOf, type ObservedOperation } from '../operation.ts';
+import { observedOperationOf, type ObservedOperation } from '../../../../checkers/observed.ts';
 import type { Explanation } from '../../../store/verdict.ts';
 import { periodOf, sceneOf, type Fact, type Facts } from '../../story/facts.ts';
 import { isFinal } from '../../story/faults.ts';

@@ -3,7 +3,7 @@ import { groupByNode, type AcknowledgedWrites } from '../../../../checkers/objec
 import { detailsOf } from '../../../../checkers/details.ts';
 import { formatNsAsSeconds } from '../../../../checkers/wording.ts';
 import type { CheckResult } from '../../../../checkers/types.ts';
-import type { ObservedOperation } from '../operation.ts';
+import type { ObservedOperation } from '../../../../checkers/observed.ts';
 import { formatCompletionTime, describeOperation } from '../phrases.ts';
 import { displayValue } from '../value.ts';
 import { plural, joinWithAnd } from '../../../../history/wording.ts';

@@ -3,9 +3,10 @@ import { detailsOf } from '../../../../checkers/details.ts';
 import type { CheckResult } from '../../../../checkers/types.ts';
 import { isList } from '../../../../history/json.ts';
 import type { Json, ProcessId } from '../../../../history/op.ts';
-import { isBefore, mayTakeEffect, type ObservedOperation } from '../operation.ts';
+import { isBefore, mayTakeEffect, type ObservedOperation } from '../../../../checkers/observed.ts';
 import { describeOperation } from '../phrases.ts';
-import { isSameValue, displayValue } from '../value.ts';
+import { isSameValue } from '../../../../checkers/identity.ts';
+import { displayValue } from '../value.ts';
 import { outcomeSentence, type ViolationExplainer } from './topic.ts';
 
 const MAX_CITED_OPS = 6;

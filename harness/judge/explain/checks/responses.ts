@@ -1,8 +1,9 @@
 /** Explains violations that one or two responses show on their own: clocks, ids and echoes. */
 import { worstObjectOf } from '../../../../checkers/details.ts';
 import type { CheckResult } from '../../../../checkers/types.ts';
-import { isBefore, type ObservedOperation } from '../operation.ts';
-import { differsOnlyInType, describeType, displayValue } from '../value.ts';
+import { isBefore, type ObservedOperation } from '../../../../checkers/observed.ts';
+import { differsOnlyInType } from '../../../../checkers/identity.ts';
+import { describeType, displayValue } from '../value.ts';
 import { describeResponse } from './loss.ts';
 import { capitalize, outcomeSentence, type ViolationExplainer } from './topic.ts';
 

@@ -26,14 +26,12 @@ export function unappliedWriteExplainer(check: CheckResult): ViolationExplainer 
   const { unapplied } = detailsOf([check], 'recovery') ?? {};
   const kind = 'write not applied';
   return explainerOf(
-    check.anomalies?.[0]?.kind === kind,
+    unapplied !== undefined && check.anomalies?.[0]?.kind === kind,
     kind,
     [],
-    unapplied === undefined
-      ? []
-      : [
-          `After all faults were healed, the addition of ${displayValue(unapplied.element)} was acknowledged, but no read returned it. The workers may have stopped.`,
-          waitSentence(unapplied.waited),
-        ],
+    [
+      `After all faults were healed, the addition of ${displayValue(unapplied?.element ?? null)} was acknowledged, but no read returned it. The workers may have stopped.`,
+    ],
+    ...(unapplied ? [waitSentence(unapplied.waited)] : []),
   );
 }

@@ -1,8 +1,9 @@
 /** The interface between a checker's explanation and the pass over the history. */
-import type { ObservedOperation } from '../operation.ts';
+import type { ObservedOperation } from '../../../../checkers/observed.ts';
 import { formatCompletionTime, describeOperation, type ViolationText } from '../phrases.ts';
 import type { ProofPeriod, Scene } from '../../story/facts.ts';
-import { isSameValue, displayValue } from '../value.ts';
+import { isSameValue } from '../../../../checkers/identity.ts';
+import { displayValue } from '../value.ts';
 import type { Op } from '../../../../history/op.ts';
 
 export interface CheckExplanation extends ViolationText {

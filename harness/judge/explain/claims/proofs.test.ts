@@ -124,7 +124,7 @@ function figuresOf(check: CheckResult, text: string): readonly [said: unknown, j
         ],
       ];
     case 'everywhere': {
-      const named = text.match(/^\d+, .*, never reached/gm)?.length ?? 0;
+      const named = text.match(/^\d+, .*, is missing on/gm)?.length ?? 0;
       return [
         named + (numbersOf(/^(\d+) more \w+ lost/m, text)[0] ?? 0),
         detailsOf([check], checker)!.lost.count,

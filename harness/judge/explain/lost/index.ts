@@ -1,11 +1,11 @@
 /**
- * Explains why an acknowledged element never reached a node, from the recorded messages and faults. Works with any protocol
+ * Finds why an acknowledged element never reached a node, from the recorded messages and faults. Works with any protocol
  * between the nodes.
  */
 import { violationDetailsOf } from '../../../../checkers/details.ts';
 import type { ConvergenceDetails, LostElement } from '../../../../checkers/objects/convergence.ts';
-import { stopKindOf } from '../../../../checkers/run/fault-sentences.ts';
-import { FaultLog, displayedStartTime, type Fault } from '../../../../checkers/run/faults.ts';
+import { stopKindOf, targetsOf } from '../../../../checkers/run/fault-sentences.ts';
+import { FaultLog } from '../../../../checkers/run/faults.ts';
 import type { CheckResult } from '../../../../checkers/types.ts';
 import { identityKey } from '../../../../checkers/identity.ts';
 import { getOwnProperty } from '../../../../history/json.ts';
@@ -14,20 +14,18 @@ import { formatNsAsSeconds } from '../phrases.ts';
 import { displayValue } from '../value.ts';
 import { PayloadMatcher } from '../messages/payload-matcher.ts';
 import { isService, findMessageLog, readMessages, type RecordedMessage } from '../messages/recorded.ts';
-import { WHOLE_RUN, type Facts } from '../../story/facts.ts';
+import { WHOLE_RUN, type Fact, type Facts, type Journey } from '../../story/facts.ts';
 
 /** The number of lost elements to explain. */
 const MAX_EXPLAINED_ELEMENTS = 3;
-
-const STOP_PHRASES = { crash: 'was killed', 'power-loss': 'lost power', shutdown: 'was shut down' };
 
 type SendAttempts = readonly RecordedMessage[];
 
 export class LostElementExplainer {
   readonly #details: ConvergenceDetails;
   readonly #faults = new FaultLog();
-  /** The faults that the causes name. */
-  readonly #named = new Set<Fault>();
+  /** The faults that have kept an element from a node, by the index of their start. */
+  readonly #involved: number[] = [];
   readonly #elements = new Set<number | string>();
   readonly #invocations = new Map<ProcessId, Op>();
   /** When each node's last successful read began and ended, ns. */
@@ -71,26 +69,32 @@ export class LostElementExplainer {
     // With several sets, a message that contains the same element may be about another set.
     const file = this.#details.key === undefined ? findMessageLog(history) : undefined;
     const carrying = file === undefined ? undefined : await this.#messagesContaining(explained, file);
-    const omittedCount = lost.count - explained.length;
-    const { element, missing } = lost.first[0]!;
+    const events = explained.flatMap((one, at) => {
+      const messages = carrying?.get(identityKey(one.element));
+      return messages ? this.#deliveries(one, messages, at === 0) : [];
+    });
+
+    const { element, missing, acknowledged } = lost.first[0]!;
     const read = this.#failingRead;
-    const finding = {
-      pattern: 'lost element',
-      sentences: [
-        ...explained.flatMap((element) =>
-          this.#explainElement(element, carrying?.get(identityKey(element.element))),
-        ),
-        ...(omittedCount > 0 ? [`${omittedCount} more ${omittedCount === 1 ? 'was' : 'were'} lost.`] : []),
-        ...(read === undefined
-          ? []
-          : [`The last read of ${missing[0]} (op ${read}) lacks ${displayValue(element)}.`]),
-      ],
+    const omitted = lost.count - explained.length;
+    const sentences = [
+      ...explained.map(lossSentence),
+      ...(omitted > 0 ? [`${omitted} more ${omitted === 1 ? 'was' : 'were'} lost.`] : []),
+      ...(read === undefined
+        ? []
+        : [`The last read of ${missing[0]} (op ${read}) lacks ${displayValue(element)}.`]),
+    ];
+    const { faults } = this.#faults;
+    const onset = faults.findLast(({ from }) => from <= (acknowledged?.time ?? 0))?.started?.index ?? 0;
+    const scene = {
+      faults,
+      from: onset,
+      until: read ?? Infinity,
+      onset,
+      nodes: missing,
+      involved: this.#involved,
     };
-    const faults = this.#faults.faults;
-    const time = lost.first[0]!.acknowledged?.time ?? 0;
-    const onset = faults.findLast(({ from }) => from <= time)?.started?.index ?? 0;
-    const scene = { faults, from: onset, until: read ?? Infinity, onset, nodes: missing };
-    return { finding, period: WHOLE_RUN, scene: this.#named.size === 0 ? scene : undefined };
+    return { finding: { pattern: 'lost element', sentences }, period: WHOLE_RUN, scene, events };
   }
 
   /** Returns the messages that contain each element, in the order in which they were sent. */
@@ -111,88 +115,66 @@ export class LostElementExplainer {
     return found;
   }
 
-  #explainElement(
+  /** Nodes with the same journey share a fact. */
+  #deliveries(
     { element, missing, acknowledged }: LostElement,
-    messages: SendAttempts | undefined,
-  ): string[] {
-    const originText =
-      acknowledged === null
-        ? 'seen in a read'
-        : `acknowledged by ${acknowledged.node ?? 'a node'} at ${formatNsAsSeconds(acknowledged.time)}`;
-    const sentenceStart = `${displayValue(element)}, ${originText}, never reached`;
-    if (messages === undefined) return [`${sentenceStart} ${missing.join(', ')}.`];
-    // Group nodes with the same cause.
-    const byCause = new Map<string, string[]>();
-    for (const node of missing) {
-      const cause = this.#causeSentence(node, messages, acknowledged?.node ?? undefined, acknowledged?.time);
-      byCause.set(cause, [...(byCause.get(cause) ?? []), node]);
-    }
-    const causes = [...byCause].sort(
-      ([one], [other]) => Number(one === NEVER_SENT_TEXT) - Number(other === NEVER_SENT_TEXT),
-    );
-    return causes.map(([cause, nodes], index) =>
-      index === 0 ? `${sentenceStart} ${nodes.join(', ')}: ${cause}.` : `Nor ${nodes.join(', ')}: ${cause}.`,
-    );
+    messages: SendAttempts,
+    isFirst: boolean,
+  ): Fact[] {
+    if (acknowledged?.node && missing.includes(acknowledged.node))
+      this.#involveStop(acknowledged.node, acknowledged.time);
+    const journeys = missing
+      .filter((node) => node !== acknowledged?.node)
+      .map((node) => ({ node, journey: this.#journeyTo(node, messages) }));
+    const keyOf = ({ node, journey }: (typeof journeys)[number]): string =>
+      JSON.stringify([journey, (journey.fate === 'arrived' || journey.fate === 'down') && node]);
+    return Array.from(Map.groupBy(journeys, keyOf).values(), (group, at) => ({
+      kind: 'delivery',
+      element,
+      nodes: group.map(({ node }) => node),
+      isFirst: isFirst && at === 0,
+      journey: group[0]!.journey,
+    }));
   }
 
-  #causeSentence(
-    node: string,
-    messages: SendAttempts,
-    acknowledgedBy: string | undefined,
-    sinceTime: number | undefined,
-  ): string {
+  #journeyTo(node: string, messages: SendAttempts): Journey {
     const tries = messages.filter(({ message }) => message.dest === node && !isService(message.src));
-    if (node === acknowledgedBy && sinceTime !== undefined)
-      return `${node} acknowledged it, ${this.#describeLossOnNode(node, sinceTime)}`;
     const arrivals = tries.filter(({ fate }) => fate === 'ok').sort((a, b) => a.at - b.at);
     const { began = Infinity, ended = Infinity } = this.#lastRead.get(node) ?? {};
     const arrived = arrivals.findLast(({ at }) => at < began) ?? arrivals[0];
     if (arrived !== undefined) {
-      const { message, at } = arrived;
-      const arrival = `it arrived from ${message.src} at ${formatNsAsSeconds(at)}`;
-      if (at < began) return `${arrival}, ${this.#describeLossOnNode(node, at)}`;
-      const read =
-        at > ended ? `ended at ${formatNsAsSeconds(ended)}` : `began at ${formatNsAsSeconds(began)}`;
-      return `${arrival}, after the last read of ${node} ${read}`;
+      const arrival = { fate: 'arrived', sender: arrived.message.src, time: arrived.at } as const;
+      if (arrived.at >= began)
+        return { ...arrival, lateFor: arrived.at > ended ? ['ended', ended] : ['began', began] };
+      this.#involveStop(node, arrived.at);
+      return arrival;
     }
+
     const last = tries.at(-1);
-    if (last === undefined) return NEVER_SENT_TEXT;
-    const senders = [...new Set(tries.map(({ message }) => message.src))];
-    const timesText = tries.length > senders.length ? ` ${tries.length} times` : '';
-    const timeText =
-      tries.length === 1
-        ? ` at ${formatNsAsSeconds(last.sent)}`
-        : `${timesText}, last at ${formatNsAsSeconds(last.sent)},`;
-    return `${senders.join(' and ')} sent it${timeText} ${this.#describeDelivery(node, last)}, and did not send it again`;
-  }
-
-  #describeDelivery(node: string, { at, fate }: RecordedMessage): string {
-    if (fate === 'lost') return 'and the network lost it';
-    if (fate === 'down') return `while ${node} was down`;
+    if (last === undefined) return { fate: 'never sent' };
+    const fate = last.fate === 'lost' || last.fate === 'down' ? last.fate : 'cut';
     const cut = this.#faults.faults.find(
-      ({ name, from, endTime = Infinity }) => name === 'partition' && from <= at && endTime >= at,
+      ({ name, from, endTime = Infinity }) => name === 'partition' && from <= last.at && endTime >= last.at,
     );
-    if (cut !== undefined) this.#named.add(cut);
-    return `into the partition${cut?.description === undefined ? '' : ` ${cut.description}`}`;
+    if (fate === 'cut' && cut) this.#involved.push(cut.index);
+    const senders = [...new Set(tries.map(({ message }) => message.src))];
+    return { fate, senders, time: last.sent, tries: tries.length };
   }
 
-  /** Explains why a node that received the element at `sinceTime` did not return it in its last read. */
-  #describeLossOnNode(node: string, sinceTime: number): string {
+  /** A node that had the element at `time` may have lost it in a stop before its last read. */
+  #involveStop(node: string, time: number): void {
     const read = this.#lastRead.get(node)?.ended ?? Infinity;
-    const stop = this.#faults.faults.find((fault) => {
-      const { from, targets } = fault;
-      return (
-        stopKindOf(fault) &&
-        from >= sinceTime &&
-        from <= read &&
-        Array.isArray(targets) &&
-        targets.includes(node)
-      );
-    });
-    if (stop === undefined) return `but the last read of ${node} does not contain it`;
-    this.#named.add(stop);
-    return `and ${node} lost it when it ${STOP_PHRASES[stopKindOf(stop)!]} at ${formatNsAsSeconds(displayedStartTime(stop))}`;
+    const stop = this.#faults.faults.find(
+      (fault) =>
+        stopKindOf(fault) && fault.from >= time && fault.from <= read && targetsOf(fault).includes(node),
+    );
+    if (stop) this.#involved.push(stop.index);
   }
 }
 
-const NEVER_SENT_TEXT = 'it was never sent there';
+function lossSentence({ element, missing, acknowledged }: LostElement): string {
+  const origin = acknowledged
+    ? `acknowledged by ${acknowledged.node ?? 'a node'} at ${formatNsAsSeconds(acknowledged.time)}`
+    : 'seen in a read';
+  return `${displayValue(element)}, ${origin}, is missing on ${missing.join(', ')}.`;
+}

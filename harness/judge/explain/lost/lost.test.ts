@@ -54,18 +54,23 @@ test('the explanation of a lost element traces its path between nodes using only
   expect(await explainFile(file, [result])).toMatchObject({
     pattern: 'lost element',
     sentences: [
-      '1, acknowledged by n0 at 0.011 s, never reached n2: it arrived from n0 at 0.012 s, and n2 lost it when it was killed at 0.060 s.',
-      '2, acknowledged by n0 at 0.021 s, never reached n1: n0 sent it at 0.021 s into the partition n1 | n0 n2, and did not send it again.',
-      '3, acknowledged by n0 at 0.031 s, never reached n1, n2: it was never sent there.',
+      '1, acknowledged by n0 at 0.011 s, is missing on n2.',
+      '2, acknowledged by n0 at 0.021 s, is missing on n1.',
+      '3, acknowledged by n0 at 0.031 s, is missing on n1, n2.',
       'The last read of n2 (op 15) lacks 1.',
+      'No node sent 3 to n1 or n2.',
+      '1 arrived at n2 from n0 at 0.012 s, but its last read does not contain it.',
+      'n1 was cut off from 0.015 s on (n1 | n0 n2).',
+      'n0 sent 2 to n1 at 0.021 s into a partition, and did not send it again.',
+      'n2 had been killed by 0.060 s.',
     ],
   });
 });
 
 test.each([
-  [90, 'arrived from n0 at 0.091 s, but the last read of n1 does not contain it'],
-  [102.5, 'after the last read of n1 began at 0.103 s'],
-  [110, 'arrived from n0 at 0.111 s, after the last read of n1 ended at 0.104 s'],
+  [90, 'arrived at n1 from n0 at 0.091 s, but its last read does not contain it'],
+  [102.5, 'after its last read began at 0.103 s'],
+  [110, 'arrived at n1 from n0 at 0.111 s, after its last read ended at 0.104 s'],
 ])(
   'the explanation of a lost element says whether a message sent at %d ms arrived before the last read',
   async (ms, sentence) => {
@@ -83,7 +88,7 @@ test('the explanation names the power loss in which a node lost an element', asy
   writeFileSync(file, history.map((op) => `${JSON.stringify(op)}\n`).join(''));
   writeFileSync(join(folder, 'messages.jsonl'), MESSAGES.join('\n'));
   const explanation = await explainFile(file, [runCheckerOnHistory(new ConvergenceChecker(), history)]);
-  expect(explanation?.sentences[0]).toContain('n2 lost it when it lost power at 0.060 s');
+  expect(explanation?.sentences.at(-1)).toMatch(/^n2 .*power.* 0\.060 s/);
 });
 
 test("the runner's final write does not hide the field that carries the elements", async () => {
@@ -99,7 +104,5 @@ test("the runner's final write does not hide the field that carries the elements
     [message(21, 'cut', 'n1', 2, 3), message(190, 'ok', 'n1', 4, 9)].join('\n'),
   );
   const explanation = await explainFile(file, [runCheckerOnHistory(new ConvergenceChecker(), HISTORY)]);
-  expect(explanation!.sentences.join()).toContain(
-    '2, acknowledged by n0 at 0.021 s, never reached n1: n0 sent it',
-  );
+  expect(explanation!.sentences.join()).toContain('n0 sent 2 to n1 at 0.021 s');
 });

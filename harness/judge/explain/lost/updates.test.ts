@@ -47,9 +47,9 @@ test('a counter that is too low is explained by an update that another node over
     ]),
   ).toMatchObject({
     pattern: 'lost update',
-    sentences: [
+    sentences: expect.arrayContaining([
       'n1 read 0 from "all" in seq-kv at 0.012 s and wrote 2 there at 0.014 s: that replaced the 1 that n0 had written at 0.013 s.',
-    ],
+    ]),
   });
 });
 

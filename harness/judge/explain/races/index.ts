@@ -2,11 +2,13 @@
 import { dirname } from 'node:path';
 import { OTHER } from '../../../../checkers/races/names.ts';
 import type { RaceProof } from '../../../../checkers/races/proof.ts';
+import type { Op } from '../../../../history/op.ts';
 import { readHistory } from '../../../../history/reader.ts';
-import { formatMilliseconds, plural } from '../../../../platform/text/text.ts';
+import { plural } from '../../../../platform/text/text.ts';
 import { offsetText, RACERS } from '../../../plan/requests/op-text.ts';
 import { readRequests } from '../../../store/requests.ts';
-import type { ViolationText } from '../phrases.ts';
+import type { Fact, Facts } from '../../story/facts.ts';
+import { narrate } from '../../story/narrator.ts';
 import { outcomeLines } from './outcomes.ts';
 import { requestsOfTrial } from './shown-trial.ts';
 import { statementLines } from './statements.ts';
@@ -18,47 +20,47 @@ const USER_TEXTS = {
 } as const;
 
 /** In the figure, an empty line follows the outcomes. */
-export function explainRace(
-  history: string,
-  proof: RaceProof,
-): ViolationText & { readonly figure: readonly string[] } {
+export function raceFacts(history: string, proof: RaceProof): Facts {
   const logged = proof.kind === 'burst' ? [] : readRequests(dirname(history));
   const statements =
     logged.length === 0 ? [] : statementLines(logged, proof, requestsOfTrial(readHistory(history), proof));
-  return {
-    pattern: proof.fault === null ? 'race' : 'interrupted request',
-    sentences: raceSentences(proof, proof.fault === null ? undefined : momentOfStrike(history, proof)),
-    figure: [...outcomeLines(proof), ...(statements.length > 0 ? ['', ...statements] : [])],
-  };
+  const facts = factsOfProof(proof, proof.fault === null ? undefined : strikeOf(history, proof));
+  const figure = [...outcomeLines(proof), ...(statements.length > 0 ? ['', ...statements] : [])];
+  return { ...facts, finding: { ...facts.finding, figure } };
 }
 
-export function raceSentences(proof: RaceProof, moment?: string): readonly string[] {
-  const { kind, outcomes = [], fault, harm, references, lasted, hasDamaged, suspect } = proof;
-  const cause =
-    fault === null ? timingText(proof) : `A ${fault} struck inside A${moment ? `, ${moment}` : ''}.`;
-  return [
+/** The story that the proof alone gives, for a race that is not the first of its run. */
+export const raceSentences = (proof: RaceProof): readonly string[] => narrate(factsOfProof(proof)).sentences;
+
+function factsOfProof(proof: RaceProof, strike?: Op): Facts {
+  const { kind, outcomes = [], fault, harm, references, lasted, hasDamaged, suspect, from, until } = proof;
+  const trials = `None of ${plural(references, 'trial')}`;
+  const sentences = [
     ...(harm === undefined ? [] : [USER_TEXTS[harm]]),
     ...(kind === 'start' ? ['They were the first users of a new process.'] : []),
     ...(kind === 'actors' ? ['B has the target of A, but its own body and credentials.'] : []),
     ...(JSON.stringify(outcomes).includes(OTHER)
       ? [`${OTHER} stands for the name of ${kind === 'actors' ? 'B' : 'the other user'}.`]
       : []),
-    `${cause} None of ${plural(references, 'trial')} ${fault === null ? 'in sequence' : 'without a fault'} had this outcome.`,
-    ...(lasted > 0
-      ? [`The difference was still there after ${formatMilliseconds(Number(lasted.toPrecision(2)))}.`]
-      : []),
-    ...(hasDamaged ? ['Afterwards the service failed without concurrency too, so the run ended.'] : []),
-    ...(suspect === undefined
-      ? []
-      : [`The trial before the first failure belonged to ${suspect}, which may have done the damage.`]),
+    fault === null
+      ? `${timingText(proof)} ${trials} in sequence had this outcome.`
+      : `${trials} without a fault had this outcome.`,
   ];
+
+  const events: Fact[] = [{ kind: 'aftermath', time: until, lasted, hasDamaged, suspect }];
+  if (fault !== null)
+    events.push({ kind: 'strike', fault, moment: momentOf(strike), time: strike?.time ?? from });
+  const pattern = fault === null ? 'race' : 'interrupted request';
+  return { finding: { pattern, sentences }, period: { from, endTime: until }, events };
 }
 
-function momentOfStrike(history: string, { fault, from, until }: RaceProof): string | undefined {
-  for (const { time, f, value } of readHistory(history)) {
-    if (time > until) break;
-    const { moment } = Object(value) as { readonly moment?: string };
-    if (time >= from && f === `${fault}.start` && moment !== undefined) return moment;
+const momentOf = (op: Op | undefined): string | undefined =>
+  (Object(op?.value) as { readonly moment?: string }).moment;
+
+function strikeOf(history: string, { fault, from, until }: RaceProof): Op | undefined {
+  for (const op of readHistory(history)) {
+    if (op.time > until) break;
+    if (op.time >= from && op.f === `${fault}.start` && momentOf(op) !== undefined) return op;
   }
   return undefined;
 }

@@ -155,7 +155,7 @@ test('the inspector checks and steps through a compressed history that another t
   ];
   writeFileSync(join(folder, 'history.edn.gz'), gzipSync(`${lines.join('\n')}\n`));
   const terminal = startInspector(['history.edn.gz']);
-  expect(await terminal.frame('1 of 8 ops')).toContain('not judged');
+  expect(await terminal.frame('1 of 8 entries')).toContain('not judged');
   terminal.type('J');
   await terminal.frame('checked: see the summary');
   terminal.type('c');
@@ -237,7 +237,7 @@ test("the inspector's piped output shows the list, a run, ops and differences, a
   expect(
     ops.stdout.split('\n').map((line) => (JSON.parse(line) as { readonly index: number }).index),
   ).toEqual([1, 89, 90, 94]);
-  expect(ops.stderr).toBe('4 of 98 ops');
+  expect(ops.stderr).toBe('4 of 98 entries');
   const diff = JSON.parse((await run(EARLIER_RUN, '--diff', LATER_RUN, '--json')).stdout) as {
     readonly histories: unknown;
   };

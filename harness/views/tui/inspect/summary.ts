@@ -63,7 +63,7 @@ function uncheckedHistoryLines(run: Run, width: number): readonly Line[] {
     ...(problem === undefined ? [] : wrapText(problem, width, 'bad')),
     [],
     line(
-      `${formatWithCommas(length)} ops in ${format}${isComplete ? '' : ' so far'}: ${formatWithCommas(counts.invoke)} operations invoked, ${formatWithCommas(counts.ok)} ok, ${formatWithCommas(counts.fail)} fail, ${formatWithCommas(counts.info)} info`,
+      `${formatWithCommas(length)} entries in ${format}${isComplete ? '' : ' so far'}: ${formatWithCommas(counts.invoke)} operations invoked, ${formatWithCommas(counts.ok)} ok, ${formatWithCommas(counts.fail)} fail, ${formatWithCommas(counts.info)} info`,
     ),
     [],
   ];

@@ -161,7 +161,7 @@ export class OpsPane implements Pane {
     const reading = history.isComplete ? '' : ` · reading ${percent(history.progress)}`;
     if (this.#terms.length === 0) {
       const problemSpans = history.problem === undefined ? [] : [span(`  ${history.problem}`, 'bad')];
-      return [span(` ${place} of ${formatWithCommas(length)} ops${reading}`), ...problemSpans];
+      return [span(` ${place} of ${formatWithCommas(length)} entries${reading}`), ...problemSpans];
     }
     const search = this.#search;
     const share = search === undefined || history.length === 0 ? 0 : search.scannedCount / history.length;

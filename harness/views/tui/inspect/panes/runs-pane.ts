@@ -69,7 +69,9 @@ export class RunsPane implements Pane {
       cell('verdict', VERDICT_WIDTH + EXPECTATION_WIDTH, 'dim'),
       cell('plan', widths.plan, 'dim'),
       numberCell('seed', SEED_WIDTH, 'dim'),
-      ...(widths.isWide ? [cell('  host', HOST_WIDTH, 'dim'), numberCell('ops', OPS_WIDTH, 'dim')] : []),
+      ...(widths.isWide
+        ? [cell('  host', HOST_WIDTH, 'dim'), numberCell('operations', OPS_WIDTH, 'dim')]
+        : []),
     ];
     return [
       title,
@@ -193,7 +195,7 @@ const VERDICT_WIDTH = 10;
 const EXPECTATION_WIDTH = 17;
 const SEED_WIDTH = 7;
 const HOST_WIDTH = 9;
-const OPS_WIDTH = 9;
+const OPS_WIDTH = 11;
 
 /** Computes the column widths. Narrow terminals omit the year, the host and the number of operations. */
 function widthsFor(columns: number): ColumnWidths {

@@ -1,5 +1,5 @@
 /** An operation on the violated object, with its invocation and completion combined. */
-import { CAS_MISMATCH_ERROR, clientOf, type Json, type Op, type ProcessId } from '../../../history/op.ts';
+import { CAS_MISMATCH_ERROR, clientOf, type Json, type Op, type ProcessId } from '../history/op.ts';
 
 export interface ObservedOperation {
   /** Index of the invocation, which identifies the operation in explanations. */
@@ -24,8 +24,6 @@ export interface ObservedOperation {
   readonly isInProof?: boolean;
   /** True if the table lists it for more than context. */
   readonly isNeeded?: boolean;
-  /** True if the proof cites the operation outside that table. */
-  readonly isRelated?: boolean;
 }
 
 export function observedOperationOf(invocation: Op, completion: Op | undefined): ObservedOperation {
@@ -84,11 +82,15 @@ export function isInProgress(
   );
 }
 
-/** Returns the operation that ended last. Prefers those in the counterexample, so that sentences and table agree. */
-export function lastCompleted<T extends ObservedOperation>(operations: readonly T[]): T | undefined {
+/** Returns whether `operation` is another one that may have taken effect by the time `observer` ended. */
+export function mayPrecede(operation: ObservedOperation, observer: ObservedOperation): boolean {
+  return operation !== observer && mayTakeEffect(operation) && operation.op < observer.end;
+}
+
+/** Returns the operation that ended last. Prefers those in the counterexample. */
+export function lastCompleted(operations: readonly ObservedOperation[]): ObservedOperation | undefined {
   const listed = operations.filter(({ isInProof }) => isInProof);
-  const related = operations.filter(({ isRelated }) => isRelated);
-  return ([listed, related].find((some) => some.length > 0) ?? operations).reduce<T | undefined>(
+  return (listed.length > 0 ? listed : operations).reduce<ObservedOperation | undefined>(
     (last, operation) => (last === undefined || operation.end > last.end ? operation : last),
     undefined,
   );

@@ -1,12 +1,12 @@
 /**
- * Selects the ops that the explanation of a register or a queue needs from a long history: the operations on the
- * violated key around the violation, others that have a value of the counterexample, and what the harness recorded.
+ * Selects the ops that the reason for a register or a queue needs from a long history: the operations around the violation, and
+ * others that have a value of the counterexample.
  */
-import type { CounterexampleDetails } from '../../../checkers/linearizable/linearizable.ts';
 import { ProcessMap } from '../../../history/by-process.ts';
 import { isList } from '../../../history/json.ts';
-import { isClientOp, type Json, type Op } from '../../../history/op.ts';
-import { canonicalText, isSameValue } from './value.ts';
+import type { Json, Op } from '../../../history/op.ts';
+import { identityKey, isSameValue } from '../../identity.ts';
+import type { CounterexampleDetails } from '../details.ts';
 
 interface RetainedOperation {
   readonly invocation: Op;
@@ -19,44 +19,34 @@ interface RetainedOperation {
 const NEARBY_OPERATIONS = 1000;
 /** Distant operations kept of each kind: possible writers, and operations of unknown outcome. */
 const FAR_OPERATIONS = 10_000;
-/** A node's status is kept if it was recorded at most this long before the violation; nanoseconds. */
-const MAX_STATUS_AGE_NS = 2e9;
 
 export class Excerpt {
-  readonly #key: string;
   readonly #isQueue: boolean;
   readonly #blockedIndex: number;
-  readonly #violationTime: number;
   readonly #requiredIndexes: ReadonlySet<number>;
   /** The values that the counterexample's operations observed. */
   readonly #values: readonly Json[];
   /** The pieces that the counterexample's operations appended. */
   readonly #pieces: readonly string[];
   readonly #contextSize: number;
-  readonly #otherOps: Op[] = [];
   readonly #openOperations = new ProcessMap<RetainedOperation>();
   readonly #requiredOperations: RetainedOperation[] = [];
   readonly #writers: RetainedOperation[] = [];
   readonly #unknownOperations: RetainedOperation[] = [];
   readonly #recentOperations: RetainedOperation[] = [];
   #laterOperationCount = 0;
-  #otherKeyWriteCount = 0;
-  #hasFinalReads = false;
   /** The values that were written shortly before the violation. Set once the operations near it are over. */
   #recentValues: Set<Json | undefined> | undefined;
 
   constructor(
-    key: string,
-    { operations, blocked, related = [] }: CounterexampleDetails,
+    { operations, blocked }: CounterexampleDetails,
     isQueue: boolean,
     contextSize = NEARBY_OPERATIONS,
   ) {
     const last = operations.find(({ invoke }) => invoke === blocked)!;
-    this.#key = key;
     this.#isQueue = isQueue;
     this.#blockedIndex = last.complete ?? blocked;
-    this.#violationTime = last.completed ?? last.invoked;
-    this.#requiredIndexes = new Set([...operations.map(({ invoke }) => invoke), ...related]);
+    this.#requiredIndexes = new Set(operations.map(({ invoke }) => invoke));
     const values = operations.flatMap(({ f, value, result }): Json[] => {
       if (isQueue) return [value, result].filter((element) => element !== null);
       return f === 'cas' && isList(value) ? [value[0]!] : isRead(f) ? [result] : [];
@@ -66,22 +56,14 @@ export class Excerpt {
     this.#contextSize = contextSize;
   }
 
-  push(op: Op): void {
-    if (!isClientOp(op)) {
-      this.#hasFinalReads ||= op.f === 'final-reads';
-      if (op.f !== 'node.status' || Math.abs(op.time - this.#violationTime) <= MAX_STATUS_AGE_NS)
-        this.#otherOps.push(op);
-    } else if (op.type !== 'invoke') {
-      const retained = this.#openOperations.get(op.process);
-      if (retained === undefined) return;
-      retained.completion = op;
-      this.#openOperations.set(op.process, undefined);
-      if (retained.isOnTrial && this.#bearsOnLoss(retained)) this.#requiredOperations.push(retained);
-    } else if ((op.key ?? '') === this.#key) this.#onInvocation(op);
-    else if (this.#otherKeyWriteCount < FAR_OPERATIONS && this.#hasValue(valueWrittenBy(op) ?? undefined)) {
-      this.#otherKeyWriteCount++;
-      this.#otherOps.push(op);
-    }
+  /** Takes the invocations on the violated key, and any completions. `isFinal` says that the final reads have begun. */
+  push(op: Op, isFinal: boolean): void {
+    if (op.type === 'invoke') return this.#onInvocation(op);
+    const retained = this.#openOperations.get(op.process);
+    if (retained === undefined) return;
+    retained.completion = op;
+    this.#openOperations.set(op.process, undefined);
+    if (retained.isOnTrial && this.#bearsOnLoss(retained, isFinal)) this.#requiredOperations.push(retained);
   }
 
   /** The selected ops, in history order. */
@@ -89,7 +71,6 @@ export class Excerpt {
     return [this.#requiredOperations, this.#writers, this.#unknownOperations, this.#recentOperations]
       .flat()
       .flatMap(({ invocation, completion }) => (completion ? [invocation, completion] : [invocation]))
-      .concat(this.#otherOps)
       .sort((a, b) => a.index - b.index);
   }
 
@@ -109,14 +90,14 @@ export class Excerpt {
   }
 
   /** A write is lost if the final reads lack it, and no read has seen it. One read for each value is enough to tell. */
-  #bearsOnLoss({ invocation: { f, value }, completion }: RetainedOperation): boolean {
+  #bearsOnLoss({ invocation: { f, value }, completion }: RetainedOperation, isFinal: boolean): boolean {
     if (completion!.type !== 'ok' || !(isRead(f) || f === 'cas')) return false;
-    if (this.#hasFinalReads) return true;
+    if (isFinal) return true;
 
     this.#recentValues ??= new Set(
       [...this.#requiredOperations, ...this.#recentOperations]
         .filter(({ invocation }) => invocation.index < this.#blockedIndex)
-        .map(({ invocation }) => comparable(valueWrittenBy(invocation))),
+        .map(({ invocation }) => comparable(valuePutBy(invocation))),
     );
     const seen = f === 'cas' && isList(value) ? value[0] : (completion!.value ?? null);
     if (this.#recentValues.delete(comparable(seen))) return true;
@@ -151,7 +132,7 @@ export class Excerpt {
 
   /** Matches parts too, because a string that appends have built contains the argument of each. */
   #mayHaveWritten(invocation: Op): boolean {
-    const written = valueWrittenBy(invocation);
+    const written = valuePutBy(invocation);
     if (typeof written !== 'string' || this.#isQueue) return this.#hasValue(written);
     for (const value of this.#values)
       if (
@@ -166,9 +147,10 @@ export class Excerpt {
 const isRead = (f: string): boolean => f === 'read' || f === 'get';
 
 const comparable = (value: Json | undefined): Json | undefined =>
-  typeof value === 'object' && value !== null ? canonicalText(value) : value;
+  typeof value === 'object' && value !== null ? identityKey(value) : value;
 
-function valueWrittenBy({ f, value }: Op): Json | undefined {
+/** Unlike `valueWrittenBy`, this also covers queues. */
+function valuePutBy({ f, value }: Op): Json | undefined {
   if (isRead(f)) return undefined;
   if (f === 'delete') return null;
   return f === 'cas' && isList(value) ? value[1] : value;
