@@ -102,7 +102,7 @@ export async function printOps(run: Run, filter: string, json: boolean): Promise
   flush();
   const { problem, length } = run.history;
   if (problem !== undefined) printError(problem);
-  stderr.line(chalk.dim(`${formatWithCommas(matches)} of ${formatWithCommas(length)} ops`));
+  stderr.line(chalk.dim(`${formatWithCommas(matches)} of ${formatWithCommas(length)} entries`));
 }
 
 /**

@@ -67,7 +67,7 @@ function fieldLines(op: Op, width: number): readonly Line[] {
 function counterpartLines(op: Op, other: Op | undefined, width: number): readonly Line[] {
   if (other === undefined) {
     if (op.type !== 'invoke') return [];
-    return [line(`No completion in the next ${MAX_SEARCHED_ROWS} ops.`, 'unsure'), []];
+    return [line(`No completion in the next ${MAX_SEARCHED_ROWS} entries.`, 'unsure'), []];
   }
   const latencyText = formatMilliseconds(Math.abs(other.time - op.time) / 1e6);
   const title =
