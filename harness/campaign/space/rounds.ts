@@ -207,7 +207,8 @@ function drawRound(
     ? variation.rate
     : Math.max(variation.rate, roundToThreeDigits(clamp((1000 * FEWEST_OPERATIONS) / time, 0, MAX_RATE)));
   // The generator of the run makes only the functions of its own mix.
-  const ops = Object.fromEntries(Object.keys(plan.workload.ops).map((f) => [f, variation.ops[f] ?? 1]));
+  const mix = aim === undefined ? variation.ops : base.workload.ops;
+  const ops = Object.fromEntries(Object.keys(plan.workload.ops).map((f) => [f, mix[f] ?? 1]));
   const burst = scale === 1 && variation.burst;
   return {
     round: { time, rate, ops, ...(burst && { burst }), scenarios: variation.scenarios ?? [] },

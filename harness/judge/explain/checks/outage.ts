@@ -28,6 +28,7 @@ export function outageExplainer(check: CheckResult): ViolationExplainer {
   const [outage] = outages;
   if (outage === undefined) return { explain: () => undefined };
 
+  let lastSuccess: number | undefined;
   const middle = (outage.from + outage.until) / 2;
   const faults = new FaultLog();
   const reports = new Map<string, Report>();
@@ -62,16 +63,19 @@ export function outageExplainer(check: CheckResult): ViolationExplainer {
       faults.push(op);
       if (op.f === 'node.status' && op.time <= outage.until) recordStatus(op);
     },
-    notice({ op, f, key, value, outcome, error = 'no answer' }) {
-      if (outage.key !== undefined && key !== outage.key) return;
-      if (op < outage.first || op > outage.last || outcome === 'ok' || !isWriteOp({ f, value } as Op)) return;
+    notice({ op, f, key, value, outcome, completed, error = 'no answer' }) {
+      if ((outage.key !== undefined && key !== outage.key) || !isWriteOp({ f, value } as Op)) return;
+      if (outcome === 'ok' && completed! <= outage.from) lastSuccess = completed!;
+      if (op < outage.first || op > outage.last || outcome === 'ok') return;
       const text = error.slice(0, MAX_ERROR_LENGTH);
       errors.set(text, (errors.get(text) ?? 0) + 1);
     },
     explain() {
-      const lasting = faults.faults.filter(
-        (fault) => wasActive(fault) && fault.from <= middle && (fault.endTime ?? Infinity) > middle,
-      );
+      const activeIn = (from: number, until: number): typeof faults.faults =>
+        faults.faults.filter(
+          (fault) => wasActive(fault) && fault.from <= until && (fault.endTime ?? Infinity) > from,
+        );
+      const lasting = activeIn(middle, middle);
       return {
         pattern: 'outage',
         sentences: [
@@ -93,7 +97,10 @@ export function outageExplainer(check: CheckResult): ViolationExplainer {
           until: outage.last,
           onset: outage.first,
           nodes: [],
-          involved: lasting.map(({ index }) => index),
+          // A fault that was one too many delays the start of the outage, but may still be its cause.
+          involved: [...lasting, ...activeIn(lastSuccess ?? outage.from, outage.from)].map(
+            ({ index }) => index,
+          ),
         },
         period: { from: outage.from, endTime: outage.until },
       };
