@@ -44,6 +44,8 @@ const MIN_NAMED_ATTEMPTS = 3;
 const OVERRUN_TEXT =
   'the nodes stayed busy after `maxSteps` had ended the workload, so the final operations were cut short; look for a loop that repeats a call without waiting, or for messages that multiply, or raise `maxSteps`';
 
+const ROUNDS_REMEDY = 'remove that cause, or accept it with `require.faults: some`';
+
 export interface Requirements extends FaultRequirements {
   readonly okOps: number;
   /** Marks that a node must have reached. */
@@ -95,7 +97,8 @@ export class NonVacuityChecker implements Checker {
   #okOps = 0;
   #okFinalReads = 0;
   #endedEarly: number | undefined;
-  #roundsObstacle: string | undefined;
+  /** Why the later rounds were left out, if they were. */
+  readonly #skippedRounds: string[] = [];
   #hasOverrun = false;
   #isCutOff = false;
   #hasGivenUp = false;
@@ -146,7 +149,7 @@ export class NonVacuityChecker implements Checker {
       this.#diagnosis.push(op);
       if (op.process === 'runner' && op.f === 'ended-early') this.#endedEarly = op.time;
       if (op.process === 'runner' && op.f === 'rounds.ended' && typeof op.value === 'string')
-        this.#roundsObstacle = op.value;
+        this.#skippedRounds.push(`the later rounds were left out, because ${op.value}`);
       if (op.process === 'runner' && op.f === 'step-limit') this.#hasOverrun = true;
       if (op.process === 'runner' && op.f === 'final-write')
         this.#hasFinalWrite = getOwnProperty(op.value, 'outcome') === 'ok';
@@ -194,10 +197,12 @@ export class NonVacuityChecker implements Checker {
       ...faults.unhealed,
       ...(this.#hasOverrun ? [OVERRUN_TEXT] : []),
     ];
+    const mayMissFaults = this.#requirements.lanes === 'some';
     const lacks = [
       ...causes,
       ...this.#trafficProblems(untested),
       ...(this.#okOps > 0 && untested.length === 0 ? this.#failedWrites.problems : []),
+      ...(mayMissFaults ? [] : this.#skippedRounds.map((reason) => `${reason}; ${ROUNDS_REMEDY}`)),
       ...faults.lacks,
       ...this.#missingMarks(),
     ];
@@ -230,9 +235,7 @@ export class NonVacuityChecker implements Checker {
       ...diagnosis.map((reason) => diagnosisCaveat(reason)),
       ...(hasFailedAlways ? [] : this.#caveatOfException()),
       ...faults.caveats,
-      ...(this.#roundsObstacle === undefined
-        ? []
-        : [diagnosisCaveat(`the later rounds were left out, because ${this.#roundsObstacle}`)]),
+      ...(mayMissFaults ? this.#skippedRounds.map((reason) => diagnosisCaveat(reason)) : []),
       ...failed
         .filter(
           (f) => !untested.includes(f) && (counted.includes(f) || (lacks.length === 0 && isWorthNaming(f))),

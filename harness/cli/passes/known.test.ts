@@ -142,3 +142,31 @@ test.runIf(available).for([
     expect([actual, all.includes('lost write')], all).toEqual([exitCode, exitCode === 1]);
   },
 );
+
+const LOSING_SET = `import { createServer } from 'node:http';
+const elements = [];
+createServer(({ method, url }, response) => {
+  if (method === 'POST' && url !== '/3') elements.push(Number(url.slice(1)));
+  response.end(JSON.stringify(elements));
+}).listen(8080, process.argv[2]);`;
+
+test.runIf(available)(
+  'a known loss that ends the rounds of a plan does not pass for the later ones',
+  { tags: ['deep'] },
+  async () => {
+    const faultline = smallStore({
+      files: { 'server.mjs': LOSING_SET, 'known.yaml': "- 'set-full: lost element'" },
+      plan: {
+        host: 'lockstep',
+        seed: 1,
+        settle: '2s',
+        time: '500ms',
+        rounds: [{ time: '1s' }, { time: '1s' }],
+        nemesis: [{ fault: 'pause', after: '100ms', every: '9s', for: '50ms', round: 2 }],
+      },
+    });
+    const { all, exitCode } = await faultline('run', 'plan.yaml', '--known', 'known.yaml');
+
+    expect([exitCode, all]).toEqual([2, expect.stringContaining('the later rounds were left out')]);
+  },
+);

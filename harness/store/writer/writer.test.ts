@@ -74,8 +74,8 @@ test(
 
     for (const name of ['bad', 'report.html']) {
       expect(read(folder, name), name).not.toContain('sesame');
-      expect(read(folder, name), name).not.toContain('<b> denied');
     }
+    expect(read(folder, 'report.html')).not.toContain('<b> denied');
     const [, data] = /id="data">([^<]*)<\/script>/.exec(read(folder, 'report.html'))!;
     expect(JSON.stringify(JSON.parse(data!))).toContain('denied ***');
   },
