@@ -1,5 +1,5 @@
 import { defineConfig } from 'vitest/config';
-import { resolveFromBuildPlugin, testsAffectedBy } from './testing/from-build.ts';
+import { testsAffectedBy } from './testing/imports.ts';
 import { DurationSequencer } from './testing/sequencer.ts';
 import { currentSuite } from './testing/suites.ts';
 
@@ -26,7 +26,8 @@ export default defineConfig({
     hookTimeout: 600_000,
     expect: { poll: { timeout: 120_000, interval: 10 } },
     maxWorkers: 2,
-    server: { deps: { external: [/\/dist\//] } },
+    // Vite would route every imported name through a getter, which slows down both start-up and simulations.
+    experimental: { viteModuleRunner: false, nodeLoader: false },
     tags: [
       { name: 'deep', description: 'Slow: runs only in `npm run test:deep`.' },
       {
@@ -42,14 +43,13 @@ export default defineConfig({
       { pattern: /\/dist\//, testsToRun: () => [] },
     ],
     sequence: { sequencer: DurationSequencer },
-    globalSetup: ['./testing/from-build.ts', './testing/temporary-folder.ts'],
-    setupFiles: ['./testing/same-draws.ts', './testing/same-surroundings.ts'],
+    globalSetup: ['./testing/build.ts', './testing/temporary-folder.ts'],
+    setupFiles: ['./testing/from-source.ts', './testing/same-draws.ts', './testing/same-surroundings.ts'],
     reporters: ['./testing/reporter.ts'],
     silent: 'passed-only',
     projects: [
       {
         extends: true,
-        plugins: [resolveFromBuildPlugin],
         test: {
           name: 'shared',
           // Every file that is not isolated, so that none can be left out of both projects.
@@ -60,7 +60,6 @@ export default defineConfig({
       },
       {
         extends: true,
-        plugins: [resolveFromBuildPlugin],
         test: { name: 'isolated', include: [ISOLATED_TESTS], exclude: EXCLUDED_PATHS },
       },
     ],

@@ -8,7 +8,6 @@ import { join } from 'node:path';
 import { bundlePage } from './page.js';
 import { BUNDLED, ROOT } from './paths.js';
 import { fasterInk } from './faster-ink.js';
-import { transpileChanged } from './transpile.js';
 
 const MANIFEST = join(BUNDLED, 'precompiled.json');
 const INPUTS = [
@@ -79,7 +78,5 @@ async function bundle() {
   writeFileSync(MANIFEST, JSON.stringify(precompiledManifest(output)));
 }
 
-// The compiler skips a file whose edit was undone, although a test run may have transpiled the edited version.
-await transpileChanged();
 await bundlePage();
 if (INPUTS.some((file) => modified(join(ROOT, file)) > modified(MANIFEST))) await bundle();

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { ROOT } from '../build/paths.js';
-import { isTest, readSources } from './imports.ts';
+import { isTest, readSources, testsOfBuild } from './imports.ts';
 import { selectForChanges, selectForGate } from './selection.ts';
 import { suitesOf } from './suites.ts';
 import { TESTED_FROM_OUTSIDE } from './tested-from-outside.ts';
@@ -70,4 +70,9 @@ test('the table of outside tests names only sources and deep tests that exist', 
   ]);
 
   expect(stale).toEqual([]);
+});
+
+test('a test needs the build if it names a built file, or imports code that starts one', () => {
+  const sources = new Map([...SOURCES, [JAVA, "run('../../dist/harness/cli/main.js');"]]);
+  expect([...testsOfBuild(sources)].sort()).toEqual([DISTANT, JAVA]);
 });

@@ -7,7 +7,7 @@
  *
  * Running all quick tests for each mutation would take hours. Each therefore meets only its nearest `--tests` files first.
  * Unless `--nearest` is given, all quick tests then run once with the survivors together, and the files that fail run
- * again with each survivor alone. One survivor may mask another, and most child processes use the unchanged bundle, so
+ * again with each survivor alone. One survivor may mask another, and child processes and threads use the unchanged bundle, so
  * `npm test` catches at least the reported share.
  */
 import { execa } from 'execa';
@@ -25,7 +25,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { applyMutations, compile, drawSample, mutationsOf, type Mutation } from './mutations.ts';
+import { applyMutations, drawSample, mutationsOf, type Mutation } from './mutations.ts';
 import { nearestTests } from './nearest-tests.ts';
 
 const AREAS: Readonly<Record<string, RegExp>> = {
@@ -61,9 +61,10 @@ const listed = await execa('git', ['ls-files', '--cached', '--others', '--exclud
   lines: true,
 });
 const files = listed.stdout.filter((file) => existsSync(file));
-// With newer sources than the build, Vitest would build again and undo the mutation.
 for (const path of [...files, ...BUILT_PATHS])
   cpSync(path, join(copy, path), { recursive: true, preserveTimestamps: true });
+// A build for each mutation would take longer than its tests.
+writeFileSync(join(copy, 'testing/build.ts'), 'export function setup() {}\n');
 mkdirSync(join(copy, 'node_modules'));
 for (const name of readdirSync('node_modules')) {
   const target = name === 'porcupine-ts' ? join(copy, 'checkers/porcupine') : resolve('node_modules', name);
@@ -99,16 +100,10 @@ async function failingTests(tests: readonly string[], stopsAtFirst = false): Pro
 }
 
 async function withMutations<T>(mutations: readonly Mutation[], action: () => Promise<T>): Promise<T> {
-  const originals = new Map<string, Buffer>();
-  for (const file of new Set(mutations.map((mutation) => mutation.file))) {
-    const built = file.startsWith('checkers/porcupine/') ? file.replace('/src/', '/dist/') : `dist/${file}`;
-    const path = join(copy, built.replace(/ts$/, 'js'));
-    originals.set(path, readFileSync(path));
-    const own = mutations.filter((mutation) => mutation.file === file);
-    writeFileSync(path, compile(applyMutations(sources.get(file)!, own)));
-  }
+  const byFile = Map.groupBy(mutations, (mutation) => mutation.file);
+  for (const [file, own] of byFile) writeFileSync(join(copy, file), applyMutations(sources.get(file)!, own));
   const result = await action();
-  for (const [path, original] of originals) writeFileSync(path, original);
+  for (const file of byFile.keys()) writeFileSync(join(copy, file), sources.get(file)!);
   return result;
 }
 

@@ -71,14 +71,3 @@ export function applyMutations(text: string, mutations: readonly Mutation[]): st
   }
   return result + text.slice(copied);
 }
-
-/** Compiles one file without checking its types, which a mutation may break. */
-export function compile(text: string): string {
-  const compilerOptions = {
-    target: ts.ScriptTarget.ES2025,
-    module: ts.ModuleKind.ESNext,
-    verbatimModuleSyntax: true,
-    rewriteRelativeImportExtensions: true,
-  };
-  return ts.transpileModule(text, { compilerOptions }).outputText;
-}

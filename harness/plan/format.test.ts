@@ -111,7 +111,7 @@ test('plan errors are formatted with the colours that the caller supplies', () =
 
 test('`printable` keeps newlines and tabs, and `printableLine` escapes them', () => {
   expect(printable('a\tb\nc\r\u001b')).toBe('a\tb\nc\\r\\x1b');
-  expect(printableLine('a\tb\nc\r\u001b\u2028\ud800\u{e0001}é漢👍')).toBe(
-    'a\\tb\\nc\\r\\x1b\\u2028\\ud800\\u{e0001}é漢👍',
+  expect(printableLine('a\tb\nc\r\u001b\u2028\u{e0001}\ud800é漢👍')).toBe(
+    'a\\tb\\nc\\r\\x1b\\u2028\\u{e0001}\\ud800é漢👍',
   );
 });

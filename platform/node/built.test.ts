@@ -28,7 +28,7 @@ const touchAtHour = (hour: number, path: string): void => {
 
 async function loadBuiltModule(name: string): Promise<string> {
   const { builtModule } = (await import(
-    /* @vite-ignore */ pathToFileURL(join(folder, 'dist/platform/node/built.js')).href
+    pathToFileURL(join(folder, 'dist/platform/node/built.js')).href
   )) as typeof Built;
   const url = builtModule(pathToFileURL(join(folder, 'dist/harness/cli/main.js')).href, name);
   return url.href.slice(pathToFileURL(folder).href.length + 1);

@@ -70,7 +70,7 @@ describe('the installed package', { tags: ['deep'] }, () => {
 
   test('the package contains every child process and worker thread that its code starts', async () => {
     const built = pathToFileURL(join(installed, 'dist/platform/node/built.js')).href;
-    const locators = (await import(/* @vite-ignore */ built)) as typeof Built;
+    const locators = (await import(built)) as typeof Built;
     const calls = inCode(
       /\b(builtModule|compiledFile)(?:\$\d+)?\(new URL\("([^"]+)", [\w.]+\)\.href, ([^)]+)\)/g,
     );

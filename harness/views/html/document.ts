@@ -100,7 +100,7 @@ function dataElement(id: string, data: ScriptData): Markup {
   return scriptElement(`type="application/json" id="${id}"`, JSON.stringify(data).replaceAll('<', '\\u003c'));
 }
 
-/** Not a tagged template, in which the transpiler of the tests would replace the end tag by a call of its runtime. */
+/** Not a tagged template, in which the bundler would replace the end tag by a call of its runtime. */
 const scriptElement = (attributes: string, content: string): Markup =>
   new Markup(`<script ${attributes}>${content}</script>`);
 
