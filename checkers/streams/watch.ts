@@ -1,6 +1,6 @@
 /**
  * Checks change streams: every stream delivers every change from its starting position, once, in order and at the position
- * that its writer was told. `docs/reference/checks.md` has the operations and the rules.
+ * that its writer was told. `docs/reference/checks.md` has the operations, and `README.md` the rules.
  *
  * Holds all events in memory. `details`: `BreachDetails` if the verdict is invalid.
  */

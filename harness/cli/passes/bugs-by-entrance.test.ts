@@ -1,4 +1,4 @@
-/** Gives one store with each of eleven bugs to each way of connecting a system. None may pass in silence. The manual shows the table. */
+/** Gives one store with each of eleven bugs to each way of connecting a system. None may pass in silence. The judge's README shows the table. */
 import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
@@ -195,7 +195,7 @@ test('every bug of the store has a cell for every entrance, and the manual shows
 
   const head = ['bug', ...ENTRANCES];
   const table = [head, head.map(() => '-'), ...rows].map((row) => `| ${row.join(' | ')} |\n`).join('');
-  const path = join(root, 'docs/reference/verdict.md');
+  const path = join(root, 'harness/judge/README.md');
   const page = readFileSync(path, 'utf8').replace(/^\| bug .*\n(\|.*\n)*/m, table);
   expect(page).toContain(table);
   await expect(

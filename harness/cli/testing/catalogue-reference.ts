@@ -25,6 +25,8 @@ function section(
 const described = (items: readonly ListItem[]): string[][] =>
   items.map(({ name, about }) => [code(name), about]);
 
+const firstSentence = (text: string): string => text.split(/(?<=\.) /)[0]!;
+
 function faultsByHost(): string[][] {
   return faults.map(({ name }) => [
     code(name),
@@ -98,9 +100,9 @@ export async function catalogueReference(): Promise<string> {
     section('Targets', 'The `target` of a fault.', ['target', 'the nodes'], described(items.targets)),
     section(
       'Scenes',
-      'Each [scene](../guides/labs.md#see-what-a-cluster-does) stages one mechanism.',
+      'Each [scene](../guides/labs.md#see-what-a-cluster-does) stages one mechanism, and prints its whole story when it runs.',
       ['plan', 'story'],
-      scenes.map(({ name, file }) => [code(name), leadingComment(readFileSync(file, 'utf8'))]),
+      scenes.map(({ name, file }) => [code(name), firstSentence(leadingComment(readFileSync(file, 'utf8')))]),
     ),
   ].join('\n\n')}\n`;
 }

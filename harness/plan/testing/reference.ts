@@ -16,7 +16,7 @@ const SHORT_DESCRIPTION = 60;
 const INTRODUCTION = `# Plan fields
 
 This page lists every field of a plan. It is generated from the schema that validates plans, which
-\`faultline schema\` prints for editors. See [Plans](plan.md) for a guide with examples.
+\`faultline schema\` prints for editors. See [Plans](plan.md) for a guide with examples. The section of a list, or of a mapping from names, has the fields of each entry.
 
 | type | examples |
 | --- | --- |
@@ -66,7 +66,6 @@ function renderFieldSections(
   );
   return [
     heading,
-    ...(mapping === field ? [] : ['Each entry has these fields:']),
     [fieldList(fields, mapping), ...references].filter((text) => text !== '').join('\n'),
     ...children.flatMap((group) => {
       const [name, child] = group[0]!;
@@ -216,7 +215,11 @@ function fieldList(
       ...(value === undefined || isEmpty ? [] : [`default \`${formatFlowYaml(value)}\``]),
     ];
     const text = `(${notes.join('; ')}): ${asSentence(field.description)}`;
-    return { name, text, template: text.replace(`for \`${name}\`.`, 'for that operation.') };
+    return {
+      name,
+      text,
+      template: text.replace(new RegExp(`for \`${name}\`(?=[.;])`), 'for that operation'),
+    };
   });
   // Fields that differ only in their name, such as the operations of a client, share an item.
   return groupBy(items, ({ template }) => template)
