@@ -190,12 +190,13 @@ function errorMessage(name: string, method: string, args: readonly unknown[], ca
   // `splitByModel` and `toModel` name the method themselves.
   if (cause instanceof TypeError && cause.message.startsWith(`${method}() of your model`))
     return cause.message;
+  // A test runner may add a query to the file's URL.
   const frame = types.isNativeError(cause)
-    ? /^\s+at .*?([^/\\(]+:\d+:\d+)\)?$/m.exec(cause.stack ?? '')
+    ? /^\s+at .*?([^/\\(?]+)(?:\?[^/\\]*)?(:\d+:\d+)\)?$/m.exec(cause.stack ?? '')
     : null;
   const [, input, output] = args as [unknown, Input, Output | undefined];
   const operation = method === 'step' ? ` for ${describeOperation(input, output)}` : '';
   const hint =
     method === 'step' && output === undefined ? '; output is undefined if the outcome is unknown' : '';
-  return `${method}() of your model "${name}" threw${operation}: ${String(cause)}${frame ? ` (${frame[1]})` : ''}${hint}`;
+  return `${method}() of your model "${name}" threw${operation}: ${String(cause)}${frame ? ` (${frame[1]}${frame[2]})` : ''}${hint}`;
 }
