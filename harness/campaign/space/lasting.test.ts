@@ -22,6 +22,15 @@ const lengthOf = ({ timing }: Plan['nemesis'][number]): number =>
 const withLastingFaults = (text: string, fields?: string): Plan[] =>
   drawPlans(text, fields).filter(({ enoughAfter }) => enoughAfter !== undefined);
 
+test('no seed waits for an operation for more than a fifth of the limit, also without lasting faults', () => {
+  const longest = (text: string): number =>
+    Math.max(
+      ...drawPlans(text).flatMap(({ workload, enoughAfter }) => (enoughAfter ? [] : workload.opTimeout)),
+    );
+  expect(longest('require: { outage: 1s }')).toBe(200);
+  expect(longest('')).toBeGreaterThan(200);
+});
+
 test('lasting faults follow the others, hit a minority, outlast the limit and spare the clients', () => {
   const plans = withLastingFaults('require: { outage: 5s }');
   expect(plans.length).toBeGreaterThan(70);

@@ -85,6 +85,19 @@ function lastingFamiliesOf({ base, faults = spaceOfOwnFaults(base) }: SearchSpac
   return isScripted ? [] : FAMILIES.filter((family) => faults.families.includes(family));
 }
 
+/** Applies to every seed with a limit: clients that all wait for lost requests would look like an outage. */
+export function withTimeoutBelowLimit<Variation extends Seed>(
+  { base, chosenFields }: SearchSpace,
+  variation: Variation,
+): Variation {
+  const { outage } = base.require;
+  if (outage === undefined || chosenFields.includes('opTimeout')) return variation;
+  return {
+    ...variation,
+    opTimeout: Math.min(variation.opTimeout, roundToThreeDigits(outage / TIMEOUTS_PER_LIMIT)),
+  };
+}
+
 /** Returns the variation with lasting faults, or unchanged if the seed is not to have any. */
 export function withLastingFaults<Variation extends Seed>(
   space: SearchSpace,
@@ -122,14 +135,10 @@ export function withLastingFaults<Variation extends Seed>(
   });
   if (short !== undefined) nemesis.push(entry({ ...short.fields, every: 2 * time }));
 
-  const isOpen = (field: string): boolean => !chosenFields.includes(field);
   return {
     ...variation,
     // Clients that stay with a node of the minority only wait, so the others must be enough to keep writing.
-    ...(isOpen('clients') && { clients: Math.max(variation.clients, 2 * variation.nodes) }),
-    ...(isOpen('opTimeout') && {
-      opTimeout: Math.min(variation.opTimeout, roundToThreeDigits(limit / TIMEOUTS_PER_LIMIT)),
-    }),
+    ...(!chosenFields.includes('clients') && { clients: Math.max(variation.clients, 2 * variation.nodes) }),
     // The last sync of a hung disk outlasts the fault.
     ...(nemesis.some(({ fault }) => fault === 'disk') && {
       extraSettle: (variation.extraSettle ?? 0) + hungSync,

@@ -14,7 +14,12 @@ import type { Choice, Plan } from '../../plan/index.ts';
 import { drawChoice, clamp, isRange, logUniform, pick, roundToThreeDigits } from '../../plan/faults/draw.ts';
 import { drawCalmPeriods, endBeforeCalmPeriod, outsideLongFaults } from './calm.ts';
 import { mapStartupFaults } from '../../plan/schema/startup-field.ts';
-import { endBeforeLastingFaults, withLastingFaults, type LastingFaults } from './lasting.ts';
+import {
+  endBeforeLastingFaults,
+  withLastingFaults,
+  withTimeoutBelowLimit,
+  type LastingFaults,
+} from './lasting.ts';
 import { withinLimits } from './fault-limits.ts';
 import { drawScenarios } from './scenarios/draw.ts';
 import { fitsRun, type Draft, type Scenario } from './scenarios/scene.ts';
@@ -46,7 +51,7 @@ const WRITE_FUNCTIONS = ['put', 'write', 'append', 'batch', 'add', 'enqueue', 's
 
 /** Returns the variation that `seed` alone determines. `aim` replaces the scenarios that it would draw. */
 export function drawVariation(space: SearchSpace, seed: number, aim?: Scenario): Variation {
-  return withLastingFaults(space, drawUsualVariation(space, seed, aim), seed);
+  return withLastingFaults(space, withTimeoutBelowLimit(space, drawUsualVariation(space, seed, aim)), seed);
 }
 
 export function drawUsualVariation(space: SearchSpace, seed: number, aim: Scenario | undefined): Variation {
