@@ -5,6 +5,7 @@
  * A fault may be active from `from` to `endTime`. It is certainly active from `started` to `stopInvocation`. Every view that
  * shows a start time uses `displayedStartTime`.
  */
+import { getOwnProperty } from '../../history/json.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { JepsenNemesis } from './jepsen-faults.ts';
 import type { Skipped } from '../../history/skipped.ts';
@@ -189,6 +190,10 @@ export function isImportedFault({ lane }: Fault): boolean {
 export function wasActive({ outcome }: Fault): boolean {
   return outcome === 'on' || outcome === 'stopped';
 }
+
+/** Such connections stay silent after their partition has healed. */
+export const hasForgottenConnections = (fault: Fault | undefined): boolean =>
+  fault !== undefined && wasActive(fault) && getOwnProperty(fault.parameters, 'mode') === 'forget';
 
 /** Returns the faults that every view counts: those that were active. A procedure is one fault, whatever its steps. */
 export function countedFaults(faults: readonly Fault[]): readonly Fault[] {

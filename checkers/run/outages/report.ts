@@ -5,7 +5,7 @@ import { joinWithAnd } from '../../../history/wording.ts';
 import type { Anomaly } from '../../anomalies.ts';
 import type { OwnCaveat } from '../../caveats.ts';
 import { CHANCE, DEFECT, DOUBT, INVALID, SUSPECT, valid, type Conclusion } from '../../conclusion.ts';
-import { wasActive, type Fault } from '../faults.ts';
+import { hasForgottenConnections, wasActive, type Fault } from '../faults.ts';
 import { isProcedure } from '../procedures.ts';
 import type { LeftOutReason } from './epochs.ts';
 import { hangsDisk, nodesHitBy, type HealthLog } from './health.ts';
@@ -158,9 +158,8 @@ export function judgeOutages(
       ({ fault, from, until }) =>
         fault !== undefined && hangsDisk(fault, limit) && from < longest.until && longest.from < until,
     );
-    // A forgotten connection stays silent after its partition has healed.
     const hasForgotten = health.impairments.some(
-      ({ fault, from }) => getOwnProperty(fault?.parameters, 'mode') === 'forget' && from < longest.until,
+      ({ fault, from }) => hasForgottenConnections(fault) && from < longest.until,
     );
     const summary = [
       `outage of ${describeOutage(longest)}${loss}: ${joinWithAnd(majority)} ${majority.length === 1 ? 'was' : 'were'} healthy, but no write ${key === undefined ? '' : 'of that key '}succeeded`,

@@ -130,6 +130,8 @@ interface FactFields {
   waited: Waited;
   /** An add that was kept overlapped the lost one, in a run without faults. */
   overlap: object;
+  /** A system that has not recovered may still wait on connections that a partition left silent. */
+  forgotten: object;
   /** The value that was read first may have been there from the start. */
   'initial value': { value: Json; init: 'flag' | 'option' };
   /** A stricter rule than the broken one would have failed too. */

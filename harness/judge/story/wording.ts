@@ -142,6 +142,12 @@ export function sentencesOf(fact: Fact): readonly Sentence[] {
         RANKS.evidence,
         'No fault was injected, and the first lost add overlapped one whose element was kept: if each reads the set and writes it back, one overwrites the other.',
       );
+    case 'forgotten':
+      return one(
+        'advice',
+        RANKS.proof,
+        'Forgotten connections stay silent after the heal: if the system may need longer to notice that, raise `settle`.',
+      );
     case 'initial value': {
       const { value, init } = fact;
       const how =

@@ -128,6 +128,25 @@ test('the explanation of stuck writes has the last success, the next failure on 
   ]);
 });
 
+test.each([
+  ['forget', true],
+  ['stall', false],
+])('a stall after a partition with the mode %s advises a longer wait: %s', (mode, isAdvised) => {
+  const partition = CRASH_OPS.map((op, nth) => ({
+    ...op,
+    f: op.f!.replace('crash', 'partition'),
+    ...(nth === 0 && { value: { mode } }),
+  }));
+  const sentences = explainRun(new RecoveryChecker(), [
+    ...historyOf(['0 add 1', '0 ok']),
+    ...partition,
+    ...historyOf(['0 add 3', '0 info timeout']),
+    { process: 'runner', f: 'final-write', value: { f: 'add', outcome: 'info' } },
+    { process: 'runner', f: 'stuck', value: { within: 60_000 } },
+  ]);
+  expect(sentences.join().includes('raise `settle`')).toBe(isAdvised);
+});
+
 test('the explanation of a crash has its time and the earlier faults of its node, but no later one', () => {
   const exit = { process: 'host', f: 'node.exited', error: 'it was killed by SIGSEGV' } as const;
   expect(

@@ -2,7 +2,7 @@
 import { operationsOfProof } from '../../../../checkers/proofs.ts';
 import type { ProofForm } from '../../../../checkers/traits.ts';
 import { traitsOfCheck } from '../../../../checkers/catalogue.ts';
-import { FaultLog, wasActive } from '../../../../checkers/run/faults.ts';
+import { FaultLog, hasForgottenConnections, wasActive } from '../../../../checkers/run/faults.ts';
 import type { CheckResult } from '../../../../checkers/types.ts';
 import { isClientOp, type Op, type ProcessId } from '../../../../history/op.ts';
 import { observedOperationOf, type ObservedOperation } from '../../../../checkers/observed.ts';
@@ -65,12 +65,14 @@ export class CheckExplainer {
   readonly #openOperations = new Map<ProcessId, Op>();
   readonly #proof: ReadonlySet<number>;
   readonly #faults = new FaultLog();
+  readonly #isStall: boolean;
   #waited: Waited | undefined;
 
   constructor(check: CheckResult) {
     const { involved, related } = operationsOfProof(check);
     this.#proof = new Set([...involved, ...related]);
     const { proof } = traitsOfCheck(check.checker);
+    this.#isStall = proof === 'stall';
     const specific = (proof && EXPLAINER_BY_PROOF[proof]) ?? [];
     this.#explainers = [specific, citedOperationsExplainer].flat().map((create) => ({
       topic: create(check),
@@ -113,7 +115,8 @@ export class CheckExplainer {
       ...span,
     };
 
-    const events: Fact[] = [];
+    const events: Fact[] =
+      this.#isStall && faults.some(hasForgottenConnections) ? [{ kind: 'forgotten' }] : [];
     const waited = isLoss ? this.#waited : undefined;
     if (
       waited !== undefined &&
