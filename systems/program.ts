@@ -169,6 +169,8 @@ export interface Action {
   readonly about: string;
   /** Whether it can add or remove a member, or change its role for good. By default that is guessed from its name. */
   readonly changesMembers?: boolean;
+  /** A command on the node that does the same, for the steps of a bug report. */
+  readonly command?: Command;
   /** Resolves with a result, which is recorded. Rejects if the action fails. `values` come from a procedure. */
   run(env: ProgramEnv, node: NodeId, runOn: RunOn, values?: { readonly [name: string]: Json }): Promise<Json>;
 }

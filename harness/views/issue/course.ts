@@ -60,7 +60,16 @@ export function courseOf(history: string, cited: readonly number[]): Course {
   return { operations, proof, omitted: earlier.length - operations.length, faults, end };
 }
 
-/** Keeps the proof, and the last writes to its keys. */
+export function overlap(a: Operation, b: Operation): boolean {
+  const endOf = ({ invocation, completion = invocation }: Operation): number => completion.index;
+  return a !== b && a.invocation.index < endOf(b) && b.invocation.index < endOf(a);
+}
+
+/** If transactions of the proof overlap, the order of their statements decides. */
+export const isInterleaved = (proof: readonly Operation[]): boolean =>
+  proof.some((one) => one.invocation.f === 'txn' && proof.some((other) => overlap(one, other)));
+
+/** Keeps the proof, and the last writes to its keys. Beside interleaved transactions, others would only compete for locks. */
 function fewer(operations: readonly Operation[], proof: readonly Operation[]): readonly Operation[] {
   const stride = Math.ceil(operations.length / SAMPLE_SIZE);
   if (proof.length === 0) return operations.filter((_, at) => (operations.length - 1 - at) % stride === 0);
@@ -72,7 +81,9 @@ function fewer(operations: readonly Operation[], proof: readonly Operation[]): r
       !isRead(invocation as Invocation) &&
       keysOf(invocation).some((key) => keys.has(key)),
   );
-  const kept = new Set([...proof, ...writes.slice(-SAMPLE_SIZE)]);
+  const rivals = isInterleaved(proof) ? proof : [];
+  const apart = writes.filter((write) => !rivals.some((one) => overlap(one, write)));
+  const kept = new Set([...proof, ...apart.slice(-SAMPLE_SIZE)]);
   return operations.filter((operation) => kept.has(operation));
 }
 

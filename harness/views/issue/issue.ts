@@ -182,6 +182,8 @@ const EXPECTATIONS = new Map([
 function expectationOf(checker: string, checks: RunVerdict['checks'], { proof, operations }: Course): string {
   const [failing] = proof;
   const rule = entryOfCheck(checker)?.summary.split(';', 1)[0] ?? `the check ${checker} finds nothing`;
+  const { level } = violationDetailsOf(checks, 'transactions') ?? {};
+  if (checker === 'transactions' && level) return `The transactions meet the isolation level ${level}.`;
   const general = EXPECTATIONS.get(checker) ?? `The test expects that ${rule}.`;
   const [key] = checker === 'linearizable' ? invalidKeys(checks) : [];
   const states = [...new Set(key?.counterexample?.configurations.map(({ state }) => state))];

@@ -19,6 +19,8 @@ import type { Cluster } from './cluster.ts';
 import type { Operation } from './course.ts';
 
 export const CURL_OPTIONS = `options=(-sSg -m 20 -w ' [HTTP %{http_code}]\\n')`;
+/** It does not await the answer, because a statement may wait for a lock of another session. */
+export const SEND = `send() { echo "-- $1"; echo "$2;" >&"\${!1}"; sleep 0.3; }`;
 const REPLY = '$work/reply';
 
 interface Request extends RequestContent {
@@ -118,6 +120,11 @@ export class Requests {
     return `${this.#sqlClient(node, true)} <<<${this.#templates.literal(statements.map((text) => `\n  ${text};`).join(''))}`;
   }
 
+  /** Opens a connection that stays open, and to which `SEND` passes statements by its `name`. */
+  openSession(name: string, node: string): string {
+    return `exec {${name}}> >(${this.#sqlClient(node, true)})`;
+  }
+
   /** Does what the SQL client does on each new connection, for which it records no statements. */
   rollBackPrepared(node: string): readonly string[] {
     if (!isSqlSystem(this.#system)) return [];
@@ -143,7 +150,7 @@ export class Requests {
       ? `env ${isMysql ? 'MYSQL_PWD' : 'PGPASSWORD'}=${templates.credential('password', password)} `
       : '';
     const client = isMysql
-      ? `mysql --no-defaults --protocol=tcp ${echoes ? '-fv' : '-N'} -h ${host} -P ${port} -u ${name} ${schema}`
+      ? `mysql --no-defaults --protocol=tcp ${echoes ? '-fnv' : '-N'} -h ${host} -P ${port} -u ${name} ${schema}`
       : `psql ${echoes ? '-Xe' : '-XAt'} -h ${host} -p ${port} -U ${name} ${schema}`;
     return `${prefix}${login}${client}`;
   }

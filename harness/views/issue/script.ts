@@ -19,10 +19,10 @@ import type { Secrets } from '../../secrets/secrets.ts';
 import type { OpStatements } from '../../store/statements.ts';
 import { operationText } from '../report/excerpt.ts';
 import { Cluster } from './cluster.ts';
-import { nodeOf, type Course, type Operation } from './course.ts';
+import { isInterleaved, nodeOf, overlap, type Course, type Operation } from './course.ts';
 import { faultCommands, losesPower, lostData, targetsOf } from './faults.ts';
 import { scriptNameOf, sourceOfStep, type OperatorScript } from './operator-scripts.ts';
-import { CURL_OPTIONS, Requests, retried } from './requests.ts';
+import { CURL_OPTIONS, Requests, retried, SEND } from './requests.ts';
 
 /** A command takes about this long, so shorter pauses are left out. In ns. */
 const MIN_PAUSE = 50e6;
@@ -132,6 +132,7 @@ export class ScriptWriter {
             : `: "\${${name}:?set it to ${about}}"`,
         ),
         ...(body.some((line) => line.includes('${options[@]}')) ? [CURL_OPTIONS] : []),
+        ...(body.some((line) => line.startsWith('send ')) ? [SEND] : []),
         ...this.#templates.functions,
         ...configuration,
         ...body,
@@ -241,11 +242,11 @@ export class ScriptWriter {
     if (plan.workload.requests !== undefined) return this.#listLines(plan.workload.requests);
 
     const steps = [
-      ...course.operations.map((one) => this.#operationStep(one)),
+      ...course.operations.flatMap((one) => this.#statementSteps(one) ?? this.#operationStep(one)),
       ...course.faults.flatMap((one) => this.#faultSteps(one)),
     ]
       .filter(({ from }) => from <= course.end)
-      .sort((a, b) => a.index - b.index);
+      .sort((a, b) => (isInterleaved(course.proof) ? a.from - b.from : 0) || a.index - b.index);
     let time = steps[0]?.from ?? 0;
     return steps
       .flatMap(({ from, until, lines }, at) => {
@@ -290,15 +291,47 @@ export class ScriptWriter {
         ? this.#requests.operation(operation, node)
         : [this.#requests.sql([...sent.session, ...sent.statements.map(({ text }) => text)], node)];
     });
-    const title = this.#say(
-      `${formatNsAsSeconds(invocation.time)}, op ${invocation.index}: ${describeOperation(operation)}${isWrong ? '   <-- wrong in the recorded run' : ''}`,
-    );
     return {
       from: invocation.time,
       until: completion.time,
       index: invocation.index,
-      lines: [title, ...(isWrong ? ["echo 'The answer this time:'"] : []), ...lines],
+      lines: [this.#titleOf(operation), ...(isWrong ? ["echo 'The answer this time:'"] : []), ...lines],
     };
+  }
+
+  /** Returns a step for each statement of a transaction that overlaps another, if the proof depends on such an order. */
+  #statementSteps(operation: Operation): readonly Step[] | undefined {
+    const { course, statements, plan } = this.#sources;
+    const { index } = operation.invocation;
+    const node = nodeOf(operation) ?? this.#clientNode;
+    const sent = statements.find(({ op }) => op === index);
+    if (sent === undefined || !isInterleaved(course.proof) || !planTopology(plan).nodes.includes(node))
+      return undefined;
+    if (!course.operations.some((other) => overlap(operation, other))) return undefined;
+
+    const name = `op${index}`;
+    const send = (text: string): string => `send ${name} ${this.#templates.literal(text)}`;
+    const opening = [
+      this.#titleOf(operation),
+      this.#requests.openSession(name, node),
+      ...sent.session.map(send),
+    ];
+    return sent.statements.map(({ text, sent: ms }, at, all) => {
+      const time = Math.min(ms * 1e6, course.end);
+      const closing = at === all.length - 1 ? [`exec {${name}}>&-`] : [];
+      return {
+        from: time,
+        until: time,
+        index,
+        lines: [...(at === 0 ? opening : []), send(text), ...closing],
+      };
+    });
+  }
+
+  #titleOf(operation: Operation): string {
+    const { time, index } = operation.invocation;
+    const mark = operation === this.#sources.course.proof[0] ? '   <-- wrong in the recorded run' : '';
+    return this.#say(`${formatNsAsSeconds(time)}, op ${index}: ${describeOperation(operation)}${mark}`);
   }
 
   #faultSteps(fault: Fault): readonly Step[] {
@@ -378,8 +411,10 @@ export class ScriptWriter {
     const { system } = this.#sources;
     const name = fault.description?.split(' ', 1)[0] ?? '';
     const steps = Object.entries(this.#fields?.actions ?? {}).find(([one]) => one === name)?.[1];
-    const about = isProgram(system) ? system.program.actions?.[name]?.about : undefined;
+    const { about, command } = (isProgram(system) ? system.program.actions?.[name] : undefined) ?? {};
     const nodes = targetsOf(fault).filter((node) => this.#cluster?.topology.nodes.includes(node));
+    if (steps === undefined && command !== undefined && nodes.length > 0)
+      return nodes.map((node) => this.#cluster!.commandLine(node, command));
     if (steps === undefined || nodes.length === 0) return this.#byHand(about ?? name);
     return nodes.flatMap((node) =>
       [steps]

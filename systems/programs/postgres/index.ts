@@ -21,6 +21,8 @@ import {
 } from '../sql/system.ts';
 import { BINARY_FOLDERS } from './executables.ts';
 
+/** `pg_promote()` exists only since version 12, and `pg_ctl` waits only since version 10. */
+const PROMOTE = { argv: ['pg_ctl', 'promote', '-D', 'pg', '-W'] };
 const POSTGRES_PORT = 5432;
 const USER = 'faultline';
 const LOGIN = { port: POSTGRES_PORT, user: USER, database: 'postgres' };
@@ -130,9 +132,9 @@ const postgresServer: Server = {
       promote: {
         about: 'make a standby a primary that takes writes',
         changesMembers: true,
+        command: PROMOTE,
         async run(env, node, runOn) {
-          // `pg_promote()` exists only since version 12, and `pg_ctl` waits only since version 10.
-          await runOn(node, { argv: ['pg_ctl', 'promote', '-D', 'pg', '-W'] });
+          await runOn(node, PROMOTE);
           const deadline = env.now() + 30_000;
           while ((await fetchStatus(env, node))?.role !== 'primary') {
             if (env.now() > deadline) throw new Error(`${node} was not promoted in time`);
