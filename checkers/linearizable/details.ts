@@ -221,13 +221,8 @@ export function resultSummary(details: LinearizableDetails): string {
   const { key, verdict, reason, counterexample, unexplained } = keys[0]!;
   const keySuffix = key === '' ? '' : ` on key ${JSON.stringify(key)}`;
   switch (verdict) {
-    case 'valid': {
-      const idle =
-        invoked > operations
-          ? `; ${formatWithCommas(invoked - operations)} of them had no effect or result`
-          : '';
-      return `${plural(invoked, 'operation')} on ${plural(keys.length, 'key')} ${invoked === 1 ? 'is' : 'are'} linearizable${segmented ? ' (checked in segments)' : ''}${idle}`;
-    }
+    case 'valid':
+      return `${plural(invoked, 'operation')} on ${plural(keys.length, 'key')} ${invoked === 1 ? 'is' : 'are'} linearizable${segmented ? ' (checked in segments)' : ''}${uncomparedSuffix(invoked, operations)}`;
     case 'invalid': {
       const others = keys.filter((other) => other.verdict === 'invalid').length - 1;
       const moreSuffix = others > 0 ? `, and ${others} more ${others === 1 ? 'key' : 'keys'}` : '';
@@ -242,6 +237,13 @@ export function resultSummary(details: LinearizableDetails): string {
       return `no verdict${keySuffix}: ${message.split('\n')[0]}; ${explained} of ${completions} completions explained${nextStepAfter(kind, model)}`;
     }
   }
+}
+
+/** A summary gives the same total as every other screen, and then says how many operations of it were not `compared`. */
+export function uncomparedSuffix(invoked: number, compared: number): string {
+  return invoked > compared
+    ? `; ${formatWithCommas(invoked - compared)} of them had no effect or result`
+    : '';
 }
 
 /** The work of a search grows exponentially with the operations that overlap, so an easier history often helps more than a higher limit. */

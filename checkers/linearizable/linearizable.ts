@@ -6,7 +6,7 @@
  */
 import type { CheckedPartition, Model } from 'porcupine-ts';
 import { isList } from '../../history/json.ts';
-import { isClientOp, type Op } from '../../history/op.ts';
+import type { Op } from '../../history/op.ts';
 import { withCaveats } from '../caveats.ts';
 import { DEFECT, TOO_FEW_OPERATIONS } from '../conclusion.ts';
 import { MalformedHistoryError } from '../pairing.ts';
@@ -37,7 +37,6 @@ export class LinearizabilityChecker implements Checker {
   readonly #options: LinearizableOptions;
   readonly #pairing: OperationPairing;
   #malformedError: MalformedHistoryError | undefined;
-  #invoked = 0;
 
   /**
    * `model` is the sequential specification of a single key, with the inputs and outputs that `operations.ts` defines.
@@ -50,7 +49,6 @@ export class LinearizabilityChecker implements Checker {
 
   push(op: Op): void {
     if (this.#malformedError) return;
-    if (op.type === 'invoke' && isClientOp(op)) this.#invoked++;
     try {
       this.#pairing.push(op);
     } catch (error) {
@@ -92,7 +90,7 @@ export class LinearizabilityChecker implements Checker {
           )
         : undefined;
     const result = buildCheckResult(this.#model, {
-      invoked: this.#invoked,
+      invoked: this.#pairing.invoked,
       operations: operations.length,
       keys: checked.partitions.map((partition) => this.#keyDetails(partition, operations)),
       ...(stillHolds !== undefined && { stillHolds }),

@@ -150,6 +150,8 @@ const MAY_WRITE_NULL = ['delete', 'put', 'write'];
 
 /** Takes the ops of a history one by one, in order. */
 export class OperationPairing {
+  /** The number of operations, including those that have neither an effect nor a result. */
+  invoked = 0;
   /** The invocations of failed updates. They are no operations of the model, but a proof may cite them. */
   readonly #failedUpdates: Op[] = [];
   /** With those, what an explanation needs beside the operations of known outcome. */
@@ -170,6 +172,7 @@ export class OperationPairing {
   /** Throws `MalformedHistoryError`, after which this instance is unusable. */
   push(op: Op): void {
     if (!isClientOp(op) && op.f !== 'node.status') this.#otherOps.push(op);
+    if (op.type === 'invoke' && isClientOp(op)) this.invoked++;
     const paired = this.#pairing.push(op);
     if (paired?.kind !== 'completed') return;
     const { invocation, completion } = paired;

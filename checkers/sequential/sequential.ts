@@ -22,6 +22,7 @@ import type { Json, Op, ProcessId } from '../../history/op.ts';
 import { CHANCE, DEFECT, INVALID, TOO_FEW_OPERATIONS, valid, type Conclusion } from '../conclusion.ts';
 import { timeLeft } from '../limits.ts';
 import { withCaveats } from '../caveats.ts';
+import { uncomparedSuffix } from '../linearizable/details.ts';
 import { OperationPairing, type NullReads } from '../linearizable/operations.ts';
 import { MalformedHistoryError } from '../pairing.ts';
 import type { RecordedOperations } from '../linearizable/recorded-operations.ts';
@@ -135,7 +136,7 @@ export class SequentialConsistencyChecker implements Checker {
     const operations = this.#pairing.finish();
     if (operations.length === 0) return createCheckResult(TOO_FEW_OPERATIONS, 'no operation to check', null);
     const { timeout, deadline, configurations, memory = Infinity } = this.#limits;
-    const check = new SequentialCheck(operations, {
+    const check = new SequentialCheck(operations, this.#pairing.invoked, {
       ...this.#limits,
       timeout: timeLeft(timeout, deadline),
       configurations: Math.min(configurations, Math.ceil(memory / 100)),
@@ -151,15 +152,17 @@ interface KeyHistory {
 
 class SequentialCheck {
   readonly #operations: RecordedOperations;
+  readonly #invoked: number;
   readonly #model: Model;
   readonly #limits: Required<SequentialOptions>;
   readonly #keys: readonly KeyHistory[];
   readonly #startTime = performance.now();
   #configurations = 0;
 
-  constructor(operations: RecordedOperations, limits: Required<SequentialOptions>) {
+  constructor(operations: RecordedOperations, invoked: number, limits: Required<SequentialOptions>) {
     const { recording } = operations;
     this.#operations = operations;
+    this.#invoked = invoked;
     this.#model = recording.model as Model;
     this.#limits = limits;
     const { name, partition } = recording.model;
@@ -271,8 +274,9 @@ class SequentialCheck {
   #validResult(method: SequentialDetails['by'], order: readonly number[] | null): CheckResult {
     const details = { ...this.#commonDetails(method), order, blocked: [], conflict: null };
     const { operations, processes } = details;
-    const countText = `${plural(operations, 'operation')} of ${processes} ${processes === 1 ? 'process' : 'processes'}`;
-    return createCheckResult(valid(operations), `${countText} are sequentially consistent`, details);
+    const countText = `${plural(this.#invoked, 'operation')} of ${processes} ${processes === 1 ? 'process' : 'processes'}`;
+    const summary = `${countText} are sequentially consistent${uncomparedSuffix(this.#invoked, operations)}`;
+    return createCheckResult(valid(operations), summary, details);
   }
 
   #unknownResult(found: SearchResult & { kind: 'undecided' }): CheckResult {

@@ -119,7 +119,7 @@ export class SessionChecker implements Checker {
     }
 
     const passed: CheckResult = {
-      ...report(`holds for ${plural(details.operations, 'operation')}`),
+      ...report(`holds for ${plural(details.operations, 'successful operation')}`),
       ...valid(staleness.reads),
     };
     return withCaveats(passed, this.#caveats(obligedReads));
