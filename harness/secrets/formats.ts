@@ -1,5 +1,4 @@
 /** Applies the filter to the contents of a file, so that they keep their format. */
-import { decodeXML } from 'entities/decode';
 import { escapeUTF8 } from 'entities/escape';
 import { parseLogEntry } from '../../platform/os/node-log.ts';
 import type { HideOptions, Secrets } from './secrets.ts';
@@ -38,10 +37,20 @@ export function hideInContents(contents: Buffer, format: Format, secrets: Secret
   return Buffer.from(shown, 'latin1');
 }
 
+const XML_ENTITIES: Readonly<Record<string, string>> = { amp: '&', lt: '<', gt: '>', quot: '"', apos: "'" };
+
+/** The decoder of `entities` would unpack its table for HTML at the start of every command. */
+const decodeXml = (text: string): string =>
+  text.replace(
+    /&(?:(amp|lt|gt|quot|apos)|#(\d{1,6}|x[\da-fA-F]{1,5}));/g,
+    (_, name?: string, code?: string) =>
+      name === undefined ? String.fromCodePoint(Number(`0${code}`)) : XML_ENTITIES[name]!,
+  );
+
 /** Filters the texts, the attributes and the JSON of a page or an XML report. The code and the styles of a page are Faultline's own. */
 function hideInMarkup(markup: string, secrets: Secrets): string {
   const hide = (escaped: string): string => {
-    const text = decodeXML(escaped);
+    const text = decodeXml(escaped);
     const shown = secrets.hide(text);
     return shown === text ? escaped : escapeUTF8(shown);
   };

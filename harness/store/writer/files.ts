@@ -14,7 +14,6 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { threadId } from 'node:worker_threads';
 import { compressBlock } from '../../../history/blocks.ts';
 import { userCacheFolder } from '../../../platform/os/cache-folder.ts';
 import { makeFolder } from '../../../platform/os/make-folder.ts';
@@ -130,6 +129,8 @@ function filtered(file: string, contents: Contents, options: StoreOptions = {}):
 
 /** Another process or thread may be storing the same file. */
 function replace(file: string, pieces: Iterable<Buffer>, mode?: number): void {
+  // An import of this module would slow down the start of `check`.
+  const { threadId } = process.getBuiltinModule('node:worker_threads');
   const draft = `${file}.${process.pid}-${threadId}.draft`;
   rmSync(draft, { force: true });
   try {

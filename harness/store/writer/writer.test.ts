@@ -26,7 +26,7 @@ test('a file that no list names is filtered, and a plan is not', () => {
 });
 
 test('markup keeps its structure', () => {
-  const escaped = 'open&lt;&amp;&quot;sesame &amp; more';
+  const escaped = 'open&lt;&amp;&quot;s&#101;s&#x61;me &amp; more';
   storeOutput(join(parent, 'junit'), `<failure message="${escaped}" type="a">${escaped}</failure>`, 'markup');
 
   expect(read(parent, 'junit')).toBe('<failure message="*** &amp; more" type="a">*** &amp; more</failure>');
