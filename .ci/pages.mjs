@@ -24,6 +24,7 @@ const SHORTER = [
   [/--time-limit \d+/, '--time-limit 2 --settle 1'],
   [/--seeds \d+/, '--seeds 10'],
   [/--time \d+s\b/, '--time 2s'],
+  [/--at \d+s\b/, '--at 1s'],
   [/--challenge 3\w/, '$& --node-count 5 --time-limit 2 --settle 1'],
   [/--reach/, '$& --time 3s --jobs 1'],
   // The folder of another run.
@@ -63,6 +64,8 @@ const samples = {
   'mine.jsonl':
     '{"process":0,"type":"invoke","f":"write","value":1}\n{"process":0,"type":"ok","f":"write","value":1}\n',
 };
+samples['ops.jsonl'] =
+  '{"process":0,"type":"invoke","f":"read","t_ns":1}\n{"process":0,"type":"ok","f":"read","t_ns":2,"output":null}\n';
 samples['c10-bad.txt'] = samples['c10-ok.txt'];
 for (const [name, text] of Object.entries(samples)) writeFileSync(join(scratch, name), text);
 symlinkSync(join(root, 'plans'), join(scratch, 'plans'));
