@@ -6,7 +6,7 @@ import { SETTLE_MS } from '../../../checkers/run/fault-excuses.ts';
 import { mayChangeMembers } from '../../../checkers/run/membership.ts';
 import { FAULT_TRAITS } from '../../../history/fault-traits.ts';
 import type { NemesisEntry } from '../../../nemesis/faults/index.ts';
-import { randomStream, subSeed } from '../../../nemesis/random.ts';
+import { randomStream, subSeed, type Random } from '../../../nemesis/random.ts';
 import { isSimulator } from '../../hosts/registry.ts';
 import { chance, clamp, logUniform, roundToThreeDigits } from '../../plan/faults/draw.ts';
 import { MAX_ENTRIES, MAX_ROUNDS } from '../../plan/fields/fields.ts';
@@ -24,8 +24,8 @@ import { drawUsualVariation } from './variation.ts';
 
 /** The least pace of a round, in ms. The largest is that of the system. */
 const SHORTEST_PACE_MS = 5;
-/** So many rounds have the system's own pace, for which the scenarios are made. */
-const FULL_PACE_PERCENT = 15;
+/** So many rounds have the system's own pace, for which the scenarios are made. They take about half of the time. */
+const FULL_PACE_PERCENT = 8;
 /** The length of a round, in its paces. */
 const PACES = { min: 4, max: 10 } as const;
 /** The load goes on for up to this many ms after the faults of a round, because a node may answer wrongly just as it returns. */
@@ -173,7 +173,7 @@ function drawRound(
   const scale =
     hasProcedure || aim !== undefined || chance(FULL_PACE_PERCENT, random)
       ? 1
-      : logUniform(SHORTEST_PACE_MS / usual, 1, random);
+      : drawShortScale(SHORTEST_PACE_MS / usual, random);
   const paces = aim === undefined ? logUniform(PACES.min, PACES.max, random) : PACES.max;
   const length = hasProcedure
     ? base.time
@@ -215,6 +215,10 @@ function drawRound(
     entries: entries.filter((entry) => !mayExcuse(entry, plan)),
   };
 }
+
+/** Draws a scale from `least` to 1. A round that is four times as long is drawn half as often, or the long ones would take nearly all the time. */
+const drawShortScale = (least: number, random: Random): number =>
+  (1 + (random.int(1000) / 1000) * (least ** -0.5 - 1)) ** -2;
 
 /** What such a fault excuses would stay excused in all later rounds, so only the last may have it. */
 function mayExcuse(entry: NemesisEntry, { system, settle = SETTLE_MS }: Plan): boolean {

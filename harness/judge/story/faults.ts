@@ -228,8 +228,15 @@ const killClause = (kill: Kill | undefined): readonly string[] =>
 
 function lossClauses(fault: Fault): readonly string[] {
   const isOne = targetsOf(fault).length === 1;
-  const texts = lossesOf(fault).map(
-    (loss) => `${describeLostWrites(loss)}${isOne ? '' : ` on ${loss.node}`}`,
+  const texts = Array.from(
+    Map.groupBy(lossesOf(fault), (loss) => describeLostWrites(loss)),
+    ([text, losses]) =>
+      isOne
+        ? text
+        : `${text} on ${joinWithAnd(
+            losses.map(({ node }) => node),
+            losses.length,
+          )}`,
   );
   return texts.length === 0 ? [] : [`that undid what was not synced: ${texts.join(', and ')}`];
 }
