@@ -27,6 +27,7 @@ export interface ExplainOptions extends ExplainerOptions {
   readonly run?: {
     readonly facts: readonly Fact[];
     readonly logEpoch: number;
+    readonly isProgram?: boolean;
     readonly awaitsCode?: boolean;
   };
 }
@@ -93,5 +94,10 @@ export async function explainFile(
     const lines = newLogLines(new RunFolder(dirname(file)).nodes, options.run.logEpoch, facts);
     events.push({ kind: 'logs', lines });
   }
-  return narrate({ ...facts, events, awaitsCode: options.run?.awaitsCode === true });
+  return narrate({
+    ...facts,
+    events,
+    isProgram: options.run?.isProgram,
+    awaitsCode: options.run?.awaitsCode === true,
+  });
 }

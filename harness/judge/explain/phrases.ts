@@ -12,6 +12,8 @@ export interface ViolationText {
   readonly sentences: readonly string[];
   /** What the user can do if the system is meant to behave so. */
   readonly advice?: readonly string[];
+  /** Advice on a field that only the plan of an external program can have. */
+  readonly programAdvice?: readonly string[];
 }
 
 export const formatNsAsSeconds = (ns: number): string => `${(ns / 1e9).toFixed(3)} s`;

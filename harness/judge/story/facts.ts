@@ -14,6 +14,8 @@ export interface Facts {
   /** Absent if the finding itself says which fault led to it. */
   readonly scene?: Scene | undefined;
   readonly events?: readonly Fact[];
+  /** False if the system is known to be no external program. */
+  readonly isProgram?: boolean | undefined;
   /** Leaves room for a place in the code, which only another run can find. */
   readonly awaitsCode?: boolean;
 }

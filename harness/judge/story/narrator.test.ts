@@ -129,3 +129,16 @@ test('only lines of a new form are quoted, the alarming ones first', () => {
     { node: 'n1', time: 3e9, text: 'compacting' },
   ]);
 });
+
+test.each([
+  [true, ['Wrong.', 'Set a field of programs.', 'Wait.']],
+  [false, ['Wrong.', 'Wait.']],
+])('advice on a field of programs is given only if the system is one: %s', (isProgram, expected) => {
+  const finding = {
+    pattern: 'p',
+    sentences: ['Wrong.'],
+    advice: ['Wait.'],
+    programAdvice: ['Set a field of programs.'],
+  };
+  expect(narrate({ finding, period: { from: 0, endTime: 1 }, isProgram }).sentences).toEqual(expected);
+});

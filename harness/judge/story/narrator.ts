@@ -27,8 +27,9 @@ export function countSentences(texts: readonly string[]): number {
   return unquoted.reduce((count, text) => count + text.split(/\. (?!\[…\])/).length, 0);
 }
 
-export function narrate({ finding, scene, events = [], awaitsCode }: Facts): Explanation {
-  const { pattern, sentences: steps, advice = [], figure, context } = finding;
+export function narrate({ finding, scene, events = [], isProgram = true, awaitsCode }: Facts): Explanation {
+  const { pattern, sentences: steps, figure, context } = finding;
+  const advice = [...((isProgram && finding.programAdvice) || []), ...(finding.advice ?? [])];
   const interrupting = events.flatMap((fact) => (fact.kind === 'interrupted' ? fact.faults : []));
   const involved = [...(scene?.involved ?? []), ...interrupting.map(({ index }) => index)];
   const faults =

@@ -1,4 +1,5 @@
 /** Judges a recorded run: checks its history, explains a violation, and decides whether the run has met its plan. */
+import { isProgram } from '../../../systems/program.ts';
 import { SUSPECT } from '../../../checkers/conclusion.ts';
 import { detailsOf } from '../../../checkers/details.ts';
 import type { SystemInvariants } from '../../../checkers/invariants/invariants.ts';
@@ -54,6 +55,7 @@ export async function judgeRun(
     run: {
       facts: [...kills.map((kill): Fact => ({ kind: 'kill', ...kill })), ...remarksOn(plan, checked.checks)],
       logEpoch: logEpochOf(folder.path, { host: plan.host, started: startedAt.toISOString() }) ?? 0,
+      isProgram: isProgram(system),
       awaitsCode: simulatesOwnCode(plan),
     },
   };

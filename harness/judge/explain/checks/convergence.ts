@@ -3,6 +3,7 @@ import { detailsOf } from '../../../../checkers/details.ts';
 import { describeLag, kindOfLag, type LaggingNode } from '../../../../checkers/run/catch-up.ts';
 import { describeDifference } from '../../../../checkers/run/replicas.ts';
 import type { CheckResult } from '../../../../checkers/types.ts';
+import type { ViolationText } from '../phrases.ts';
 import { capitalize, type ViolationExplainer } from './topic.ts';
 
 const MAX_SHOWN_KEYS = 3;
@@ -22,7 +23,7 @@ export function catchUpExplainer(check: CheckResult): ViolationExplainer {
       ...stalled.map((one) => `After the final write, ${describeLag(one)}.`),
       `The cluster accepted further writes, but ${nodes.join(' and ')} made no progress in ${within / 1000} s without a fault.`,
     ],
-    'If such a node holds no data, give it a list of its own in `system.replicaGroups`.',
+    { programAdvice: ['If such a node holds no data, give it a list of its own in `system.replicaGroups`.'] },
   );
 }
 
@@ -40,14 +41,22 @@ export function calmExplainer(check: CheckResult): ViolationExplainer {
         ...lagging.map((one) => `After the last fault, ${describeLag(one)}.`),
         `No client wrote, and ${lagging.map(({ node }) => node).join(' and ')} made no progress in ${period}.`,
       ],
-      'If followers are meant to catch up only with the next write, set `calm: loaded`, and list no idle period in `calmPeriods`.',
+      {
+        advice: [
+          'If followers are meant to catch up only with the next write, set `calm: loaded`, and list no idle period in `calmPeriods`.',
+        ],
+      },
     );
   return explainerOf(
     leaders.length > 0,
     'leaders deposed repeatedly',
     [],
     [`In ${period}, ${leaders.map(({ node, term }) => `${node} led term ${term}`).join(', ')}.`],
-    'If the elections end later, raise `settle`; if leaders are meant to take turns, set `calm: none`.',
+    {
+      advice: [
+        'If the elections end later, raise `settle`; if leaders are meant to take turns, set `calm: none`.',
+      ],
+    },
   );
 }
 
@@ -79,11 +88,11 @@ export function explainerOf(
   pattern: string,
   nodes: readonly string[],
   sentences: readonly string[],
-  ...advice: readonly string[]
+  advice: Pick<ViolationText, 'advice' | 'programAdvice'> = {},
 ): ViolationExplainer {
   const span = { from: 0, until: Infinity, nodes };
   return {
     retain: () => undefined,
-    explain: () => (applies ? { pattern, sentences, advice, citedOperations: [], span } : undefined),
+    explain: () => (applies ? { pattern, sentences, ...advice, citedOperations: [], span } : undefined),
   };
 }

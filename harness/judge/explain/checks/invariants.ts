@@ -57,14 +57,10 @@ export function invariantsExplainer(check: CheckResult): ViolationExplainer {
           ...(isRestarted ? [`${one.node} was restarted in between.`] : []),
           `${capitalize(`so ${first.what}`)}.`,
         ],
-        advice: [
-          ...(Object.hasOwn(CONSENSUS_RULES, first.name) && one.node !== other.node && !isModule
-            ? [REPLICA_GROUPS_HINT]
-            : []),
-          ...(Object.hasOwn(CONSENSUS_RULES, first.name)
-            ? [`If the protocol allows this by design, turn the rule off with ${setting}.`]
-            : []),
-        ],
+        ...(Object.hasOwn(CONSENSUS_RULES, first.name) && {
+          programAdvice: one.node !== other.node && !isModule ? [REPLICA_GROUPS_HINT] : [],
+          advice: [`If the protocol allows this by design, turn the rule off with ${setting}.`],
+        }),
         citedOperations: [],
         span: { from: one.index, until: other.index, reportedBy: other.node, nodes: first.nodes },
         period: { from: one.time, endTime: other.time },

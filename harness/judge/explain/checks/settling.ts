@@ -18,7 +18,7 @@ export function settledStateExplainer(check: CheckResult): ViolationExplainer {
     [
       `At the end of the run, ${name} returned ${plural(count, 'row')}${count > rows.length ? ', starting with' : ''}: ${rows.map(formatLogLine).join('; ')}.`,
     ],
-    ruleWaitSentence(waited),
+    { advice: [ruleWaitSentence(waited)] },
   );
 }
 
@@ -32,6 +32,6 @@ export function unappliedWriteExplainer(check: CheckResult): ViolationExplainer 
     [
       `After all faults were healed, the addition of ${displayValue(unapplied?.element ?? null)} was acknowledged, but no read returned it. The workers may have stopped.`,
     ],
-    ...(unapplied ? [waitSentence(unapplied.waited)] : []),
+    unapplied && { advice: [waitSentence(unapplied.waited)] },
   );
 }
