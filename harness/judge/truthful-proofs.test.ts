@@ -52,7 +52,8 @@ test.each([
   ['deadlock detected', false],
   ['request timed out', true],
 ])('a writer that failed with “%s” is said to need `info`: %s', async (error, isAdvised) => {
-  const [write, read] = [[['w', 1, 8]], [['r', 1, 8]]];
+  const write = [['w', 1, 8]];
+  const read = [['r', 1, 8]];
   const checker = new TransactionsChecker();
   const ops = [
     { process: 1, type: 'invoke', value: write },

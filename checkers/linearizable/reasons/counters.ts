@@ -133,7 +133,8 @@ function lostAddition(subject: Subject, found: Argument | undefined): Argument |
 function jump(count: number, subject: Subject): Argument | undefined {
   const { failing, operations } = subject;
   const earlier = changesBefore(failing, subject).toSorted((a, b) => (a.end === b.end ? 0 : a.end - b.end));
-  let [fall, rise] = [0, 0];
+  let fall = 0;
+  let rise = 0;
   for (const read of operations.toReversed()) {
     const { f, outcome, result } = read;
     if (f !== 'read' || outcome !== 'ok' || !isBefore(read, failing) || typeof result !== 'number') continue;

@@ -76,9 +76,11 @@ export function ofFencedMutex(subject: Subject): Argument | undefined {
 export function ofSemaphore(subject: Subject): Argument | undefined {
   const { failing, initialValue } = subject;
   const permits = typeof initialValue === 'number' ? initialValue : 1;
-  const [acquires, releases] = [callsOf('acquire', subject), callsOf('release', subject)];
+  const acquires = callsOf('acquire', subject);
+  const releases = callsOf('release', subject);
   if (failing.f !== 'acquire') {
-    const [count, acquired] = [sum([...releases.certain, failing]), sum(acquires.possible)];
+    const count = sum([...releases.certain, failing]);
+    const acquired = sum(acquires.possible);
     return count > acquired
       ? argument('too many permits back', { is: 'permits back', count, acquired })
       : undefined;

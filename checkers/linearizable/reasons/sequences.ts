@@ -138,7 +138,8 @@ function divergentReads(own: Sequence, growth: AppendHistory): Argument | undefi
     if (other === undefined) continue;
     const otherEnd = other.from + other.pieces.length;
     for (let at = Math.max(own.from, other.from); at < Math.min(ownEnd, otherEnd); at++) {
-      const [value, seen] = [own.pieces[at - own.from]!, other.pieces[at - other.from]!];
+      const value = own.pieces[at - own.from]!;
+      const seen = other.pieces[at - other.from]!;
       if (!isSameValue(value, seen))
         return argument('disagreement', { is: 'other piece', value, seen, by: read.op });
     }

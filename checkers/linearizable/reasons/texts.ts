@@ -35,7 +35,8 @@ export function ofText(readText: string, subject: Subject, putsOnlyLead = false)
     const lengths = lengthsOf(pieces);
     const parts = decomposeText(readText, pieces, pieces, lengths);
     if ('rest' in parts) {
-      const [known, rest] = [readText.slice(0, parts.rest), readText.slice(parts.rest)];
+      const known = readText.slice(0, parts.rest);
+      const rest = readText.slice(parts.rest);
       return argument('phantom value', { is: 'unwritten text', known, rest });
     }
     const sequenceReadBy = (operation: ObservedOperation): Sequence | undefined => {

@@ -60,7 +60,8 @@ export class Explainer {
     if (op.process !== 'host' || op.f !== 'node.status') return void this.#faults.push(op);
 
     const { node = '', time, value } = op;
-    const [role, term] = [getOwnProperty(value, 'role'), getOwnProperty(value, 'term')];
+    const role = getOwnProperty(value, 'role');
+    const term = getOwnProperty(value, 'term');
     if (time <= this.#endTime && typeof role === 'string' && typeof term === 'number')
       this.#statuses.set(node, { node, time, role, term });
   }

@@ -127,7 +127,8 @@ test.each([
     expect(counterexample).toMatchObject({ minimal: true, confirmed: true });
 
     // A proof keeps the reason that is found for it.
-    const [forWhole, forFile] = [structuredClone(result), structuredClone(result)];
+    const forWhole = structuredClone(result);
+    const forFile = structuredClone(result);
     const whole = Explainer.forChecks([forWhole], { contextSize: Infinity })!;
     for (const op of ops) whole.push(op);
     const expected = whole.finish();

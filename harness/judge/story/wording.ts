@@ -178,7 +178,8 @@ function aftermathTexts({ lasted, hasDamaged, suspect }: Fact<'aftermath'>): rea
 }
 
 function deliveryText({ element, nodes, journey }: Fact<'delivery'>): string {
-  const [it, there] = [displayValue(element), joinWithAnd(nodes)];
+  const it = displayValue(element);
+  const there = joinWithAnd(nodes);
   if (journey.fate === 'never sent') return `No node sent ${it} to ${nodes.join(' or ')}.`;
   if (journey.fate === 'arrived') {
     const { sender, time, lateFor } = journey;

@@ -21,7 +21,8 @@ export async function findLostUpdates(history: string): Promise<readonly Fact[]>
       lastReads.set(`${access.node} ${place}`, access);
       continue;
     }
-    const [read, replaced] = [lastReads.get(`${access.node} ${place}`), lastWrites.get(place)];
+    const read = lastReads.get(`${access.node} ${place}`);
+    const replaced = lastWrites.get(place);
     lastWrites.set(place, access);
     if (read?.value !== undefined && replaced && replaced.node !== access.node && replaced.time >= read.time)
       lost.push({ read, write: access, replaced });

@@ -71,7 +71,8 @@ export const COLLECTION_WORDS = {
   'all inside': ({ first, count }) => `It held at least ${list(first, count)}.`,
   ahead({ order, by, puts, takes }, { failing, find, name, acknowledged }) {
     const it = show(failing.result);
-    const [often, removed] = [`at least ${times(puts)}`, `had been removed at most ${times(takes)}`];
+    const often = `at least ${times(puts)}`;
+    const removed = `had been removed at most ${times(takes)}`;
     const [ifUntaken, ifTaken] = {
       fifo: [
         `had been enqueued before ${it} was, by ${name(by)}, and was still in the queue`,

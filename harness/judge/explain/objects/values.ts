@@ -39,7 +39,8 @@ export const VALUE_WORDS = {
   'not read again': ({ node = 'a node' }) =>
     `No later read returned that write: it is lost, or the read was answered before ${node} had recovered.`,
   superseded({ value, seen, by, writes }, { who }) {
-    const [it, other] = [show(value), show(seen)];
+    const it = show(value);
+    const other = show(seen);
     const order =
       writes === 'earlier'
         ? `had already been read, and it was written after ${it}, so no later operation can see ${it}`
