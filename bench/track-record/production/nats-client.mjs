@@ -1,6 +1,8 @@
-/** A client for the stream S and its pull consumer C. It sends one request at a time, and never retries. */
+/** A client for the stream S, as a queue with the pull consumer C or as a key-value store. It sends one request at a time, and never retries. */
 import { createConnection } from 'node:net';
 import { createInterface } from 'node:readline';
+
+const NO_MESSAGE = 10037;
 
 export async function connect({ host }) {
   const socket = createConnection(4222, host).setNoDelay();
@@ -58,4 +60,16 @@ export async function ack({ value }, context) {
 
 export async function nack({ value }, context) {
   await request(context, value.receipt, '-NAK');
+}
+
+export { enqueue as put };
+
+/** Reads the last message of a subject, so that the stream also serves as a key-value store. */
+export async function get({ key }, context) {
+  const query = JSON.stringify({ last_by_subj: `s.${key}` });
+  const { body } = await request(context, '$JS.API.STREAM.MSG.GET.S', query);
+  const { error, message } = JSON.parse(body);
+  if (error?.err_code === NO_MESSAGE) return null;
+  if (error) throw new Error(body);
+  return JSON.parse(Buffer.from(message.data, 'base64').toString());
 }
