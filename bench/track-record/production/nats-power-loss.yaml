@@ -4,4 +4,4 @@ name: nats-power-loss
 schedule: [{ at: 2s, for: 1s, fault: power-loss, nodes: [n1, n2, n3] }]
 unsyncedStartup: true
 time: 36s
-expect: invalid
+expect: ['availability: outage', 'recovery: stuck']
