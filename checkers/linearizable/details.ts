@@ -20,7 +20,7 @@ export type LinearizableDetails = {
   readonly model: string;
   /** The initial state, as the model describes it. */
   readonly initial?: string;
-  /** Those that were compared. The others of the `invoked` had neither an effect nor a result. */
+  /** The operations that were compared. The other invoked operations had neither an effect nor a result. */
   readonly operations: number;
   readonly invoked?: number;
   /** Invalid keys come first, earliest violation first, followed by keys without a verdict. */

@@ -39,7 +39,7 @@ export class Recording {
   readonly ends = new Int32List();
   readonly outcomes = new Int32List();
   readonly firstSteps = new Int32List();
-  /** By failed transaction: its error, if it has one. */
+  /** The error of each failed transaction, if it reported one. */
   readonly errors = new Map<number, string>();
   /** Committed transactions, in the order of completion. */
   readonly committedTransactions = new Int32List();

@@ -30,7 +30,7 @@ export class Explainer {
   readonly #details: LinearizableDetails;
   readonly #key: KeyDetails;
   readonly #options: ExplainerOptions;
-  /** Only for a proof that has no reason yet. It shares this pass over the history. */
+  /** Finds the reason of a violation whose proof lacks one, so that the history need not be read a second time. */
   readonly #finder: ReasonFinder | undefined;
   readonly #endTime: number;
   readonly #faults = new FaultLog();

@@ -19,7 +19,7 @@ import type { Cluster } from './cluster.ts';
 import type { Operation } from './course.ts';
 
 export const CURL_OPTIONS = `options=(-sSg -m 20 -w ' [HTTP %{http_code}]\\n')`;
-/** It does not await the answer, because a statement may wait for a lock of another session. */
+/** The script sends a statement without awaiting its answer, because the statement may wait for another session's lock. */
 export const SEND = `send() { echo "-- $1"; echo "$2;" >&"\${!1}"; sleep 0.3; }`;
 const REPLY = '$work/reply';
 
