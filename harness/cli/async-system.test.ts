@@ -210,15 +210,14 @@ describe('what a simulation reports', () => {
 
 describe('a shared library that keeps state between runs', () => {
   const library = (operations: string) => ({
-    'node_modules/state/index.js': 'exports.state = { count: 0, values: new Map() };',
+    'node_modules/state/index.js':
+      'exports.state = { born: process.pid + Math.random(), count: 0, values: new Map() };',
     'system.ts': `import { defineSystem } from 'faultline'; import { state } from 'state'; export default defineSystem({ nodes: 1, shared: ['state'], node: () => ({ operations: { ${operations} } }) });`,
   });
   const search = ['--seeds', '6', '--jobs', '1', '--no-shrink'];
 
   test('is named with the first event that differs', async () => {
-    const { withPlan, faultline } = project(
-      library('generate: () => ++state.count + " " + performance.nodeTiming.bootstrapComplete'),
-    );
+    const { withPlan, faultline } = project(library('generate: () => ++state.count + " " + state.born'));
     const plan = ['workload: { name: unique-ids, clients: 2, rate: 20/s }', 'explore: { faults: [] }'];
     expect(await withPlan('explore', plan, ...search)).toMatch(
       /^exit 0.*seed does not repeat.*first event that differs is op \d+: `ok generate/s,
