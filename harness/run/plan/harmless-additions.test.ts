@@ -339,6 +339,24 @@ test('a flip does not take away what a disk error excuses', async () => {
   expect((await decide({ ...run, faults: entries })).status).toBe('passed');
 });
 
+test('names the clock jump that keeps a damaged node from being compared', async () => {
+  const jump = {
+    ...faults.clock.defaults,
+    fault: 'clock',
+    target: { node: 'n3' },
+    offset: fixedSpan(3_600_000),
+  };
+  const entries = [
+    flipEntry({ node: 'n3' }, clockTiming(1e6, 400, 400)),
+    { ...jump, timing: clockTiming(1e6, 400, 1400) } as NemesisEntry,
+  ];
+  const run = { check: 'set', script: HEALTHY_SET, behaviours: { n3: 'forgetful' } } as const;
+  expect((await decide({ ...run, faults: entries.slice(0, 1) })).status).toBe('failed');
+  expect((await decide({ ...run, faults: entries })).leftOut).toMatchObject([
+    { check: 'replicas', cause: 'clock-jump', nodes: ['n3'] },
+  ]);
+});
+
 test.for(scripts)('a known crash of the service explains what %s then lacks', async ([check, script]) => {
   const exits = { n1: 'it exited with code 2: panic: harmless' };
   const { status, text } = await decide({

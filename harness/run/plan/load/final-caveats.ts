@@ -74,11 +74,15 @@ export function caveatsOfUncomparedNodes(
   if (general.length > 0) return general.map((excuse) => ({ check: 'replicas', ...excuse }));
 
   const listed = new Set(report?.nodes);
-  return absences.flatMap((excuse) => {
-    const nodes = excuse.nodes!.filter((node) => !listed.has(node));
-    for (const node of nodes) listed.add(node);
-    return nodes.length === 0 ? [] : { check: 'replicas', ...excuse, nodes: report && nodes };
-  });
+  // A node gets one excuse. A clock jump always leaves it out, while a damaged node is compared if it answers.
+  const isJump = ({ cause }: Excuse): number => Number(cause === 'clock-jump');
+  return absences
+    .toSorted((a, b) => isJump(b) - isJump(a))
+    .flatMap((excuse) => {
+      const nodes = excuse.nodes!.filter((node) => !listed.has(node));
+      for (const node of nodes) listed.add(node);
+      return nodes.length === 0 ? [] : { check: 'replicas', ...excuse, nodes: report && nodes };
+    });
 }
 
 export function caveatsOfCalmPeriod(plan: Plan, absences: readonly Excuse[]): readonly Caveat[] {
