@@ -1,12 +1,9 @@
 /** Generates the manual's catalogue from the tables that the code has. */
-import { readFileSync } from 'node:fs';
 import { CONSENSUS_RULES } from '../../../checkers/invariants/consensus/rules.ts';
 import { faults } from '../../../nemesis/index.ts';
 import { workloads } from '../../../workloads/index.ts';
 import { HOST_NAMES, hosts } from '../../hosts/registry.ts';
 import { listItems, type ListItem } from '../../plan/catalogue/listed-items.ts';
-import { planNames } from '../../plan/index.ts';
-import { leadingComment } from '../../plan/story.ts';
 
 const code = (...names: readonly string[]): string => names.map((name) => `\`${name}\``).join(', ');
 
@@ -25,13 +22,15 @@ function section(
 const described = (items: readonly ListItem[]): string[][] =>
   items.map(({ name, about }) => [code(name), about]);
 
-const firstSentence = (text: string): string => text.split(/(?<=\.) /)[0]!;
+/** The faults that `hostsFor` adds to `sim`, with the systems that get them. */
+const SIMULATED_FOR: Readonly<Record<string, string>> = { 'power-loss': 'with files', shutdown: 'programs' };
 
 function faultsByHost(): string[][] {
   return faults.map(({ name }) => [
     code(name),
     ...HOST_NAMES.map((host) => {
-      if (!hosts[host].faults.includes(name)) return '–';
+      if (!hosts[host].faults.includes(name))
+        return (host === 'sim' ? SIMULATED_FOR[name] : undefined) ?? '–';
       return name === 'partition' ? hosts[host].cutModes.join(', ') : 'yes';
     }),
   ]);
@@ -39,7 +38,6 @@ function faultsByHost(): string[][] {
 
 export async function catalogueReference(): Promise<string> {
   const items = await listItems(undefined);
-  const scenes = planNames().filter(({ name }) => name.startsWith('scenes/'));
 
   return `${[
     '# Catalogue',
@@ -92,17 +90,11 @@ export async function catalogueReference(): Promise<string> {
     ),
     section(
       'Faults by host',
-      'A partition stalls bytes, resets connections or discards messages. On `attached`, [your commands](machines.md#faults-by-command) inject partitions, pauses and crashes.',
+      'The row `partition` lists its [modes](plan-fields.md#fault-partition). On `attached`, [your commands](machines.md#faults-by-command) inject partitions, pauses and crashes.',
       ['fault', ...HOST_NAMES.map((host) => code(host))],
       faultsByHost(),
     ),
     section('Shapes', 'The `shape` of a partition.', ['shape', 'what it cuts'], described(items.shapes)),
     section('Targets', 'The `target` of a fault.', ['target', 'the nodes'], described(items.targets)),
-    section(
-      'Scenes',
-      'Each [scene](../guides/labs.md#see-what-a-cluster-does) stages one mechanism, and prints its whole story when it runs.',
-      ['plan', 'story'],
-      scenes.map(({ name, file }) => [code(name), firstSentence(leadingComment(readFileSync(file, 'utf8')))]),
-    ),
   ].join('\n\n')}\n`;
 }

@@ -12,6 +12,8 @@ import {
 const WIDTH = 110;
 /** A description up to this length is repeated, because a reference to it would be no shorter. */
 const SHORT_DESCRIPTION = 60;
+/** Only the operations of a client share a section in greater numbers. */
+const MAX_NAMES_IN_HEADING = 3;
 
 const INTRODUCTION = `# Plan fields
 
@@ -69,8 +71,10 @@ function renderFieldSections(
     [fieldList(fields, mapping), ...references].filter((text) => text !== '').join('\n'),
     ...children.flatMap((group) => {
       const [name, child] = group[0]!;
+      const names =
+        group.length > MAX_NAMES_IN_HEADING ? '<operation>' : `{${group.map(([other]) => other).join(',')}}`;
       return renderFieldSections(
-        `${path}.${group.length > 2 ? '<operation>' : name}`,
+        `${path}.${group.length > 1 ? names : name}`,
         child,
         '###',
         documentedFields,
@@ -117,7 +121,7 @@ function collapseRepeatedFields(
   return { fields, references };
 }
 
-/** Documents the fields that most faults share once, then the remaining fields of each fault. */
+/** Documents the fields that most faults share once, then the remaining fields of each fault that has some. */
 function faultSections(
   path: string,
   faults: readonly FieldSchema[],
@@ -126,22 +130,26 @@ function faultSections(
   const uses = groupBy(faults.flatMap(propertiesOf), (entry) => fieldIdentityKey(entry));
   const shared = uses.filter((group) => group.length > faults.length / 3);
   const sharedKeys = new Set(shared.map((group) => fieldIdentityKey(group[0]!)));
-  const isUniversal = (name: string): boolean =>
-    shared.some((group) => group[0]![0] === name && group.length === faults.length);
   const common = shared.map((group): [string, FieldSchema] => [
     group[0]![0],
     splitDefault(group[0]![1]).field,
   ]);
   return [
-    'Each entry has a `fault` field with one of the types below. These fields are shared between types:',
-    fieldList(common, faults[0]!),
+    'Each entry names one of [the faults](catalogue.md#faults) in `fault`. These fields are shared between them:',
+    fieldList(
+      common.map((entry) => withExceptions(entry, faults)),
+      faults[0]!,
+    ),
+    ...defaultsTable(
+      common.map(([name]) => name),
+      faults,
+    ),
     ...faults.flatMap((fault) => {
-      const type = narrowToFieldSchema(fault.properties?.['fault']);
       const fields = propertiesOf(fault).filter(([name]) => name !== 'fault');
       const ownFields = fields
         .filter((entry) => !sharedKeys.has(fieldIdentityKey(entry)))
         .map((entry) => withoutSharedText(entry, common));
-      const title = `fault: ${String(type.const)}`;
+      const title = `fault: ${nameOfFault(fault)}`;
       // `schedule` has the same faults as `nemesis`, with many of the same fields.
       const first = documentedFields.get(title);
       documentedFields.set(title, first ?? path);
@@ -149,23 +157,52 @@ function faultSections(
       const repeated = ownFields.filter((entry) => documentedFields.has(keyOf(entry)));
       const newFields = ownFields.filter((entry) => !repeated.includes(entry));
       for (const entry of newFields) documentedFields.set(keyOf(entry), path);
-      const inherited = fields
-        .filter((entry) => sharedKeys.has(fieldIdentityKey(entry)))
-        .flatMap(([name, field]) => {
-          const { value } = splitDefault(field);
-          if (value !== undefined) return [`\`${name}\` (default \`${value}\`)`];
-          return isUniversal(name) ? [] : [`\`${name}\``];
-        });
-      const summary = [
-        first === undefined && asSentence(type.description ?? ''),
-        inherited.length > 0 && `Uses ${inherited.join(', ')}.`,
-        repeated.length > 0 &&
-          `Takes ${repeated.map(([name]) => `\`${name}\``).join(', ')} as in [\`${first}\`](#fault-${String(type.const)}).`,
-      ].filter(Boolean);
-      const body = [wrapLines(summary.join(' '), ''), fieldList(newFields, fault)].filter(Boolean);
-      return [`### \`${title}\``, ...(body.length === 0 ? ['No further fields.'] : body)];
+      const reference =
+        repeated.length === 0
+          ? ''
+          : `Takes ${codeList(repeated.map(([name]) => name))} as in [\`${first}\`](#fault-${nameOfFault(fault)}).`;
+      const body = [wrapLines(reference, ''), fieldList(newFields, fault)].filter(Boolean);
+      return body.length === 0 ? [] : [`### \`${title}\``, ...body];
     }),
   ];
+}
+
+function nameOfFault({ properties }: FieldSchema): string {
+  return String(narrowToFieldSchema(properties?.['fault']).const);
+}
+
+function codeList(names: readonly string[]): string {
+  return names.map((name) => `\`${name}\``).join(', ');
+}
+
+/** Adds the faults that lack a shared field to its description. */
+function withExceptions(
+  [name, field]: [string, FieldSchema],
+  faults: readonly FieldSchema[],
+): [string, FieldSchema] {
+  const lacking = faults.filter(({ properties }) => properties?.[name] === undefined).map(nameOfFault);
+  if (lacking.length === 0) return [name, field];
+  return [name, { ...field, description: `${asSentence(field.description!)} Not for ${codeList(lacking)}.` }];
+}
+
+/** Returns a table of each fault's defaults for the shared fields, if several faults have one. */
+function defaultsTable(shared: readonly string[], faults: readonly FieldSchema[]): string[] {
+  const defaultOf = (fault: FieldSchema, name: string): string | undefined =>
+    splitDefault(narrowToFieldSchema(fault.properties?.[name])).value;
+  const columns = shared.filter(
+    (name) => faults.filter((fault) => defaultOf(fault, name) !== undefined).length > 1,
+  );
+  if (columns.length === 0) return [];
+
+  const rows = [
+    ['fault', ...columns.map((name) => `\`${name}\``)],
+    ['---', ...columns.map(() => '---')],
+    ...faults.map((fault) => [
+      `\`${nameOfFault(fault)}\``,
+      ...columns.map((name) => defaultOf(fault, name) ?? ''),
+    ]),
+  ];
+  return ['Their defaults depend on the fault:', rows.map((cells) => `| ${cells.join(' | ')} |`).join('\n')];
 }
 
 /** Shortens a field that only adds a sentence to the shared field of its name. */
