@@ -18,6 +18,8 @@ type Grounds = {
   readonly unknownClass?: UnknownClass;
   /** Set if more successful operations would have decided the check, as after a crash of the service. */
   readonly lacksOperations?: true;
+  /** Set if a crash of a node in the same run can explain the violation. */
+  readonly followsCrash?: true;
   /** The index of a successful completion whose value has the wrong type. */
   readonly malformedResult?: number;
 };

@@ -3,7 +3,13 @@ import type { Anomaly } from '../../checkers/anomalies.ts';
 import { kindWithoutFunction } from '../../checkers/run/crashes/crashing-function.ts';
 import { entryOfCheck, traitsOfCheck } from '../../checkers/catalogue.ts';
 import { anomalyKindFromOutput } from '../../checkers/run/crashes/log-template.ts';
-import { deriveFindingKind, signatureOf, wideEntriesOf, type Finding } from './findings/finding.ts';
+import {
+  afterCrash,
+  deriveFindingKind,
+  signatureOf,
+  wideEntriesOf,
+  type Finding,
+} from './findings/finding.ts';
 import { formerKinds, formerWideKinds } from '../migrations/known/check-kinds.ts';
 import { undecidedChecks } from './findings/undecided.ts';
 import type { RunVerdict } from '../store/verdict.ts';
@@ -13,7 +19,10 @@ import { composeVerdicts, type CheckResult } from '../../checkers/types.ts';
 import { withoutRandomWords } from '../secrets/comparison.ts';
 import { detailsOf } from '../../checkers/details.ts';
 
-type CheckSummary = Pick<RunVerdict['checks'][number], 'checker' | 'verdict' | 'summary' | 'anomalies'>;
+type CheckSummary = Pick<
+  RunVerdict['checks'][number],
+  'checker' | 'verdict' | 'summary' | 'anomalies' | 'followsCrash'
+>;
 
 export interface CheckedRun {
   readonly checks: readonly CheckSummary[];
@@ -41,7 +50,13 @@ export function findingsOf({ checks, explanation }: CheckedRun): readonly Findin
         const others = [wide, anomaly.alias ?? [], formerKinds(check, anomalies, place, pattern)].flat();
         const aliases = [...new Set(others)].map((kind) => signatureOf({ checker, kind }));
         const wideAliases = wide.map((kind) => signatureOf({ checker, kind }));
-        return { checker, ...anomaly, kind, aliases, ...(wide.length > 0 && { wideAliases }) };
+        return {
+          checker,
+          ...anomaly,
+          kind: check.followsCrash ? afterCrash(kind) : kind,
+          aliases,
+          ...(wide.length > 0 && { wideAliases }),
+        };
       });
     });
 }

@@ -119,8 +119,8 @@ function isInapplicable(result: CheckResult, requested: readonly string[]): bool
 }
 
 /**
- * Moves a node's crash before missing work or a stall, which follow from it. The order matters, because only the first invalid
- * check is explained and shrunk.
+ * Marks missing work or a stall that may follow from a node's crash, and moves the crash before it. The order matters, because
+ * only the first invalid check is explained and shrunk.
  */
 function withCrashBeforeConsequences(
   checks: readonly CheckResult[],
@@ -138,7 +138,9 @@ function withCrashBeforeConsequences(
       ? hasExited || check.anomalies?.[0]?.stopsService === true
       : hasWorkers === true && hasExited && isMissingWork(check));
 
-  const others = checks.filter((check) => check !== crash);
+  const others = checks
+    .filter((check) => check !== crash)
+    .map((check) => (isConsequence(check) ? { ...check, followsCrash: true as const } : check));
   const first = others.findIndex(isConsequence);
   return first < 0 ? checks : others.toSpliced(first, 0, crash);
 }

@@ -186,6 +186,10 @@ export const runVerdictSchema = z.strictObject({
         .literal(true)
         .optional()
         .describe('Set if it is unknown only because too few operations succeeded.'),
+      followsCrash: z
+        .literal(true)
+        .optional()
+        .describe('Set if a crash of a node in the same run can explain the violation.'),
       anomalies: z
         .array(
           z.strictObject({

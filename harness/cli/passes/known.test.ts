@@ -50,6 +50,36 @@ test.for([
   },
 );
 
+/** Two independent bugs: a timer throws, and reads hang after a second. */
+writeFileSync(
+  join(folder, 'fragile.mjs'),
+  `import { defineSystem } from 'faultline';
+export default defineSystem({ nodes: 1, bugs: { crashes: '', hangs: '' }, node({ bugs }) {
+  let value = null;
+  let isLocked = false;
+  setTimeout(() => {
+    if (bugs.includes('crashes')) throw new Error('bad timer');
+    isLocked = bugs.includes('hangs');
+  }, 1000);
+  return { operations: { get: () => (isLocked ? new Promise(() => {}) : value), put: (input) => void (value = input.value) } };
+} });`,
+);
+
+test('the stall that follows a known crash hides no other stall', { tags: ['deep'] }, async () => {
+  const search = (bug: string, ...more: string[]) => {
+    const system = { name: './fragile.mjs', bugs: [bug] };
+    const workload = { name: 'kv', rate: '40/s', keys: 1, clients: 1 };
+    const plan = { system, host: 'sim', time: '2s', workload, explore: { faults: ['pause'] } };
+    writeFileSync(join(folder, 'plan.yaml'), JSON.stringify(plan));
+    const options = '--known stalls.yaml --seeds 2 --seed 1 --jobs 1 --no-shrink'.split(' ');
+    return faultlineIn(folder, 'explore', 'plan.yaml', ...options, ...more);
+  };
+
+  await search('crashes', '--update-known');
+  expect(await search('crashes')).toMatchObject({ exitCode: 0 });
+  expect(await search('hangs')).toMatchObject({ exitCode: 1, stdout: expect.stringContaining('stuck') });
+});
+
 const GO_TABLE = `package table
 
 import "testing"

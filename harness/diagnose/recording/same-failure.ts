@@ -5,7 +5,12 @@
 import { detailsOf } from '../../../checkers/details.ts';
 import { kindWithoutFunction } from '../../../checkers/run/crashes/crashing-function.ts';
 import { kindOfCrash } from '../../../checkers/run/crashes/exits.ts';
-import { matchesAnySignature, signatureOf, type Finding } from '../../judge/findings/finding.ts';
+import {
+  matchesAnySignature,
+  signatureOf,
+  withoutCause,
+  type Finding,
+} from '../../judge/findings/finding.ts';
 import { uncheckedParts } from '../../judge/findings/unchecked-parts.ts';
 import { findingsOf, type CheckedRun } from '../../judge/findings.ts';
 import type { TrialRun } from '../../run/plan/trial/trial.ts';
@@ -35,16 +40,17 @@ export function matchingFinding(
   targetFinding: Pick<Finding, 'checker' | 'kind'>,
 ): Finding | undefined {
   const checkerFindings = findingsOf(run).filter(({ checker }) => checker === targetFinding.checker);
+  const targetKind = withoutCause(targetFinding.kind);
   return (
     checkerFindings.find((finding) =>
-      matchesAnySignature(finding, new Set([`${targetFinding.checker}: ${targetFinding.kind}`])),
+      matchesAnySignature(finding, new Set([`${targetFinding.checker}: ${targetKind}`])),
     ) ??
     // A crash on `lockstep` has its function in the signature, but the same crash in real time may not.
-    checkerFindings.find(({ kind }) => kind === kindWithoutFunction(targetFinding.kind)) ??
+    checkerFindings.find(({ kind }) => withoutCause(kind) === kindWithoutFunction(targetKind)) ??
     // With fewer clients or faults, other threads wait beside those that keep the system stuck.
     checkerFindings.find(
       ({ checker, kind }) =>
-        checker === 'recovery' && kindWithoutFunction(kind) === kindWithoutFunction(targetFinding.kind),
+        checker === 'recovery' && kindWithoutFunction(withoutCause(kind)) === kindWithoutFunction(targetKind),
     ) ??
     (isWrongOrder(targetFinding) ? checkerFindings.find(isWrongOrder) : undefined)
   );

@@ -5,7 +5,7 @@ import { enableTracerReuse } from '../../../tracer/index.ts';
 import { resolveExecutionMode } from '../../hosts/execution.ts';
 import { revalidate, withStoredWeights } from '../../plan/revalidate.ts';
 import { systemEntryOf } from '../../plan/catalogue/system-entry.ts';
-import { signatureOf, type Finding } from '../../judge/findings/finding.ts';
+import { signatureOf, withoutCause, type Finding } from '../../judge/findings/finding.ts';
 import type { KnownSignatures } from '../../judge/findings/known.ts';
 import { MAX_CHARS, stringifyPlan, type Catalogue, type Plan } from '../../plan/index.ts';
 import { lateWorkOf } from '../../run/plan/load/final-steps.ts';
@@ -145,7 +145,8 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
     const settle = isServicePlan(plan) ? SERVICE_SETTLE_MS + lastProgressOf(start.run) : SETTLE_MS;
     // Work that is done twice may show only after the lease of a job has ended.
     const showsInHaste = async (): Promise<boolean> => {
-      if (lateWorkOf(plan) !== 'awaited' || MISSING_WORK_KINDS.includes(finding.kind)) return true;
+      if (lateWorkOf(plan) !== 'awaited' || MISSING_WORK_KINDS.includes(withoutCause(finding.kind)))
+        return true;
       const hastyRun = await run({ ...start.plan, settle });
       keptRuns.discard(hastyRun);
       return findingIn(hastyRun) !== undefined;

@@ -23,6 +23,21 @@ export function signatureOf({ checker, kind }: Pick<Finding, 'checker' | 'kind'>
   return `${checker}: ${kind}`;
 }
 
+const AFTER_CRASH = ', after a crash';
+
+/** A finding that may follow from a crash has a kind of its own, so that its entry as a known finding hides no independent one. */
+export const afterCrash = (kind: string): string => kind + AFTER_CRASH;
+
+/** Returns the kind or signature that the finding would have in a run without a crash. */
+export const withoutCause = (text: string): string =>
+  text.endsWith(AFTER_CRASH) ? text.slice(0, -AFTER_CRASH.length) : text;
+
+/** What is accepted by itself is also accepted after a crash. */
+const ownSignatures = (finding: Finding): readonly string[] => [
+  signatureOf(finding),
+  withoutCause(signatureOf(finding)),
+];
+
 /** Returns a signature as a YAML scalar, which can be pasted into a plan or a file of known findings. */
 export function quotedSignature(finding: Pick<Finding, 'checker' | 'kind'>): string {
   return `'${signatureOf(finding).replaceAll("'", "''")}'`;
@@ -35,18 +50,17 @@ export const allOf = (signatures: readonly string[]): string => signatures.join(
 export const exactMark = (signature: string): string => `exactly ${signature}`;
 
 export function matchesAnySignature(finding: Finding, signatures: ReadonlySet<string>): boolean {
-  const signature = signatureOf(finding);
   return (
-    signatures.has(signature) ||
-    matchingAliases(finding, signatures).length > 0 ||
-    [...signatures].some((listed) => matchesButForSecrets(listed, signature))
+    ownSignatures(finding).some(
+      (own) => signatures.has(own) || signatures.values().some((listed) => matchesButForSecrets(listed, own)),
+    ) || matchingAliases(finding, signatures).length > 0
   );
 }
 
 /** Returns the listed signatures that match a finding and may match other defects too. */
 export function wideEntriesOf(finding: Finding, signatures: ReadonlySet<string>): readonly string[] {
   // `--allow-timing` is meant to match every finding of timing.
-  return finding.checker === 'timing' || signatures.has(signatureOf(finding))
+  return finding.checker === 'timing' || ownSignatures(finding).some((own) => signatures.has(own))
     ? []
     : matchingAliases(finding, signatures);
 }

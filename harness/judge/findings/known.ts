@@ -11,7 +11,7 @@ import { z } from 'zod';
 import { traitsOfCheck } from '../../../checkers/catalogue.ts';
 import { readTextFile, TextEncodingError } from '../../../platform/node/text-file.ts';
 import type { SystemSettings } from '../../secrets/credentials.ts';
-import { exactMark, quotedSignature, signatureOf, type Finding } from './finding.ts';
+import { exactMark, quotedSignature, signatureOf, withoutCause, type Finding } from './finding.ts';
 import { kindWithoutFunction } from '../../../checkers/run/crashes/crashing-function.ts';
 import { storeCommitted } from '../../store/writer/files.ts';
 
@@ -110,7 +110,8 @@ function entryOf(
 }
 
 const looksWide = ({ checker, kind }: Finding): boolean =>
-  checker === 'exit' || (traitsOfCheck(checker).reports === 'stall' && kind === kindWithoutFunction(kind));
+  checker === 'exit' ||
+  (traitsOfCheck(checker).reports === 'stall' && kind === kindWithoutFunction(withoutCause(kind)));
 
 /** In a signature, `***` matches any word, so an entry does not depend on the variables that it hides. */
 function writeDocument(file: string, doc: Document, system: SystemSettings | undefined): void {

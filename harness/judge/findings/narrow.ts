@@ -12,16 +12,17 @@ import { detailsOfLogLine } from '../../../checkers/run/crashes/log-pattern.ts';
 import { detailsOfCrash } from '../../../checkers/run/crashes/nodes.ts';
 import { titleOf } from '../../../checkers/transactions/explain.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
+import { withoutCause } from './finding.ts';
 
 type Check = Pick<CheckResult, 'checker' | 'verdict' | 'summary' | 'anomalies'> & {
   readonly details: unknown;
 };
 
 /** Returns the check as if `kind` were its only finding, or undefined if its details mix that finding with others. */
-export function narrowToKind<T extends Check>(check: T, kind: string | undefined): T | undefined {
+export function narrowToKind<T extends Check>(check: T, kind = ''): T | undefined {
   const { anomalies = [] } = check;
   if (anomalies.length <= 1) return check;
-  const anomaly = anomalies.find((one) => one.kind === kind);
+  const anomaly = anomalies.find((one) => one.kind === withoutCause(kind));
   if (anomaly === undefined || check.details == null) return undefined;
   const details = detailsOfAnomaly(check, anomaly);
   return details && { ...check, summary: anomaly.summary, anomalies: [anomaly], details };
