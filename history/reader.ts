@@ -70,6 +70,7 @@ export interface ReadOptions {
   readonly keepsValues?: boolean;
   readonly keptResults?: ParserOptions['keptResults'];
   readonly resolveFailure?: ParserOptions['resolveFailure'];
+  readonly isRowCut?: ParserOptions['isRowCut'];
   readonly tieRule?: ParserOptions['tieRule'];
   readonly onTies?: ParserOptions['onTies'];
   readonly parsed?: ParsedFile;
@@ -97,6 +98,7 @@ export async function readOps(
     keepsValues = false,
     keptResults,
     resolveFailure,
+    isRowCut,
     tieRule,
     onTies,
     parsed,
@@ -156,6 +158,7 @@ export async function readOps(
           keepsValues,
           keptResults,
           resolveFailure,
+          isRowCut,
           tieRule,
           onTies,
           isWrittenByRun: isStrict,

@@ -55,7 +55,7 @@ class DeleteResultsChecker implements Checker {
     const plain = await this.#plain.finish();
     if (plain.verdict !== 'valid') return plain;
 
-    const { meanings, isCertain } = this.#meanings();
+    const { meanings, isCertain, isAlwaysTrue } = this.#meanings();
     const results: CheckResult[] = [];
     for (const meaning of meanings) {
       const checker = this.#create(withDeleteResults(this.#model, meaning), true);
@@ -70,18 +70,24 @@ class DeleteResultsChecker implements Checker {
     const [meaning] = meanings;
     const doubt: Doubt<undefined> = {
       part: 'delete',
-      subject: 'delete has results',
+      subject: isAlwaysTrue ? 'delete never returns false' : 'delete has results',
       usualPremise: 'they say nothing about the key',
       others: [{ premise: `they ${PREMISES[meaning!]}`, relation: 'stricter', settings: undefined }],
       remedy: `${meaning === 'existed' ? 'pass --reports-change delete if they do, and ' : ''}record no result if they do not matter`,
     };
     const { caveats } = await settleDoubt(plain, doubt, () => Promise.resolve(results[0]));
     const others = plain.caveats?.filter(({ part }) => part !== 'delete') ?? [];
-    return withCaveats({ ...plain, caveats: [] }, [...others, ...caveats]);
+    // Many correct stores acknowledge each call with true.
+    const own = isAlwaysTrue ? caveats.map((one) => ({ ...one, stance: 'scope' as const })) : caveats;
+    return withCaveats({ ...plain, caveats: [] }, [...others, ...own]);
   }
 
-  /** Returns none for an acknowledgement, or for something else than data, such as a revision. */
-  #meanings(): { readonly meanings: readonly DeleteMeaning[]; readonly isCertain: boolean } {
+  /** Returns none for a word of acknowledgement, or for something else than data, such as a revision. */
+  #meanings(): {
+    readonly meanings: readonly DeleteMeaning[];
+    readonly isCertain: boolean;
+    readonly isAlwaysTrue?: boolean;
+  } {
     if (this.#isDeclared) return { meanings: ['existed'], isCertain: true };
 
     const invocations = new Map<ProcessId, Op>();
@@ -101,11 +107,12 @@ class DeleteResultsChecker implements Checker {
     const writtenCount = results.filter(({ text }) => written.has(text)).length;
     const mayBeValues = 2 * writtenCount > results.length;
     const isWithin = (...flags: Json[]): boolean => values.size > 0 && values.isSubsetOf(new Set(flags));
-    if (isWithin(0, 1) || (isWithin(false, true) && values.has(false)))
+    if (isWithin(0, 1) || isWithin(false, true))
       // False may also be a failure, and a constant may only mean "done".
       return {
         meanings: mayBeValues ? ['existed', 'value'] : ['existed'],
         isCertain: values.has(0) && values.has(1),
+        isAlwaysTrue: isWithin(true),
       };
     return { meanings: mayBeValues ? ['value'] : [], isCertain: writtenCount === results.length };
   }

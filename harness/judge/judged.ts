@@ -9,7 +9,13 @@ import { HistoryFormatError, type ParsedFile } from '../../history/reader.ts';
 import { explainFile, type Explanation } from './explain/index.ts';
 import type { Progress } from './check-progress.ts';
 import { addDurabilityCheck } from './durability.ts';
-import { doubtOfFailure, doubtOfSums, doubtOfVersions, withDoubts } from './interpret/doubts.ts';
+import {
+  doubtOfFailure,
+  doubtOfLastRow,
+  doubtOfSums,
+  doubtOfVersions,
+  withDoubts,
+} from './interpret/doubts.ts';
 import type { UserOptions } from './interpret/interpretation.ts';
 import { AmbiguousHistoryError } from './interpret/operations/ambiguous-history-error.ts';
 import { prepareHistory, type PreparedHistory, type CheckRequest } from './prepare.ts';
@@ -70,11 +76,12 @@ export async function judgePreparedHistory(
   try {
     let reading = await judgeReading(usual, checkRequest, judgeOptions, supervisor);
 
-    const { unclearFailure } = reading;
+    const { unclearFailure, unclearRow } = reading;
     for (const doubt of [
       doubtOfVersions(usual.meaning, checkRequest),
       reading.judged.hasSeparateSums ? doubtOfSums(usual.meaning) : undefined,
       unclearFailure && doubtOfFailure(unclearFailure),
+      unclearRow === undefined ? undefined : doubtOfLastRow(unclearRow),
     ]) {
       if (doubt === undefined) continue;
       const { prepared, judged, request } = reading;
@@ -129,6 +136,8 @@ interface JudgedReading {
   readonly judged: JudgeResult;
   /** The first in the history, if any. */
   readonly unclearFailure: UnclearFailure | undefined;
+  /** The line of a last row that may be cut off. */
+  readonly unclearRow: number | undefined;
 }
 
 /** Judges the history in as many passes as its ties need. */
@@ -171,7 +180,7 @@ async function judgeReading(
       ? judgePass(reordered, request, { ...options, ...quiet })
       : judgePass(reordered, request, options, supervisor);
   });
-  return { ...settled, unclearFailure: first.unclearFailure };
+  return { ...settled, unclearFailure: first.unclearFailure, unclearRow: first.unclearRow };
 }
 
 async function judgePass(
@@ -185,7 +194,12 @@ async function judgePass(
     unclearFailure ??= failure;
     return request.unclearFailures ?? 'info';
   };
-  const readOptions = { ...judgeOptions.readOptions, resolveFailure };
+  let unclearRow: number | undefined;
+  const isRowCut = (line: number): boolean => {
+    unclearRow = line;
+    return request.isLastRowCut === true;
+  };
+  const readOptions = { ...judgeOptions.readOptions, resolveFailure, isRowCut };
   await request.beforePass?.(readOptions.tieRule);
   let judged = await judge(prepared.history, { ...judgeOptions, readOptions });
 
@@ -195,7 +209,7 @@ async function judgePass(
     supervisor?.onPartial(prepared, judged, ['durability']);
     judged = await addDurabilityCheck(judged, prepared.history, readOptions, judgeOptions.hasIndependentKeys);
   }
-  return { verdict: judged.verdict, request, prepared, judged, unclearFailure };
+  return { verdict: judged.verdict, request, prepared, judged, unclearFailure, unclearRow };
 }
 
 /** A reading in which the history is malformed is not plausible. */

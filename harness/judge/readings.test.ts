@@ -170,6 +170,23 @@ describe('a failed write', () => {
   );
 });
 
+describe('a table without a final newline', () => {
+  test.each<[string, Outcome]>([
+    ['12', 'pass'],
+    ['1', 'doubt'],
+    ['', 'doubt'],
+    ['1\n', 'invalid'],
+    ['"1"', 'invalid'],
+    ['7', 'invalid'],
+    ['12\n0,7,8,write,1', 'pass'],
+    ['7\n0,7,8,read,1', 'invalid'],
+  ])('after writes of 7 and 12, the last read ends with %j: %s', async (ending, outcome) => {
+    const table = `client,start,end,op,value\n0,1,2,write,7\n0,3,4,write,12\n1,5,6,read,${ending}`;
+    const text = await checkText(table, { showsCaveats: true, isVerbatim: true });
+    expect(outcomeOf(text.split(':')[0]!, text), text).toBe(outcome);
+  });
+});
+
 describe('the unit of times', () => {
   afterEach(() => void vi.useRealTimers());
 

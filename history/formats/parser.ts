@@ -45,6 +45,8 @@ export interface ParserOptions {
   readonly keptResults?: 'flag' | 'value' | undefined;
   /** Decides the outcome of such a record, which is `info` by default. */
   readonly resolveFailure?: ((failure: UnclearFailure) => 'fail' | 'info') | undefined;
+  /** Decides whether a last row without a newline, whose value may have lost its end, is left out. By default it is whole. */
+  readonly isRowCut?: ((line: number) => boolean) | undefined;
   /** How calls that share a clock tick are ordered. Defaults to `lines`. */
   readonly tieRule?: TieRule | undefined;
   /** Called before the first op, if times decide the order of the ops. */

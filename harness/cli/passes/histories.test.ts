@@ -172,6 +172,7 @@ test.each<[unknown, unknown, string, number]>([
   [1, 1, '--reports-change delete', 1],
   [true, false, '', 0],
   [true, true, '', 0],
+  [true, true, '--reports-change delete', 1],
   [false, true, '', 2],
   ['b', null, '', 0],
   ['a', null, '', 1],
@@ -187,6 +188,17 @@ test.each<[unknown, unknown, string, number]>([
   ];
   for (const form of [events, records])
     expect(await check(form(...steps), options)).toMatch(new RegExp(`^${code} `));
+});
+
+test('deletes that always return true get a caveat if one found no key', async () => {
+  const deletion: Step = ['delete', undefined, true];
+  const read: Step = ['get', undefined, null];
+  for (const form of [events, records]) {
+    expect(await check(form(['put', 'a'], deletion, deletion, read))).toMatch(
+      /^0 .*--reports-change delete/s,
+    );
+    expect(await check(form(['put', 'a'], deletion, read))).toMatch(/^0 (?!.*--reports-change)/s);
+  }
 });
 
 test.each([

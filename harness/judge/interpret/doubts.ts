@@ -54,6 +54,16 @@ export function doubtOfFailure({ status, error }: UnclearFailure): Doubt<UserOpt
   };
 }
 
+export function doubtOfLastRow(line: number): Doubt<UserOptions> {
+  return {
+    part: 'last line',
+    subject: `the file ends in line ${line} without a newline`,
+    usualPremise: 'that line is whole',
+    others: [{ premise: 'its value is cut off', relation: 'fallback', settings: { isLastRowCut: true } }],
+    remedy: 'add the newline if the line is whole, and otherwise copy the whole history again',
+  };
+}
+
 /** A guess concerns every check, so the first reports it. */
 export function withDoubts<Judged extends { readonly verdict: Verdict; readonly checks: readonly Check[] }>(
   judged: Judged,

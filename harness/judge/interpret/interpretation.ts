@@ -40,6 +40,7 @@ export interface UserOptions {
   /** These select the other readings of `doubts.ts`. No user sets them. */
   readonly ignoresVersions?: true;
   readonly unclearFailures?: 'fail';
+  readonly isLastRowCut?: true;
 }
 
 /** Whether a read of nil observed the initial value or carries no information. */

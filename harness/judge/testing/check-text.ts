@@ -16,16 +16,18 @@ export type TextOptions = Omit<Partial<CheckRequest>, 'map'> & {
   /** The argument of `--map`, as the user would type it. */
   readonly map?: string;
   readonly showsCaveats?: boolean;
+  /** By default, the text loses its indentation and gets a final newline. */
+  readonly isVerbatim?: boolean;
 };
 
 /** Returns the verdict or `refused`, then what a user would read. Throws if a checker crashed. */
 export async function checkText(
   text: string,
-  { map, showsCaveats, ...options }: TextOptions = {},
+  { map, showsCaveats, isVerbatim, ...options }: TextOptions = {},
 ): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), 'faultline-text-'));
   const file = join(folder, 'history');
-  writeFileSync(file, `${text.trim().replace(/^ +/gm, '')}\n`);
+  writeFileSync(file, isVerbatim ? text : `${text.trim().replace(/^ +/gm, '')}\n`);
   const names = map?.split(',').map((pair) => pair.split('=').reverse() as [string, string]);
   const checkRequest: CheckRequest = {
     timeout: 60_000,

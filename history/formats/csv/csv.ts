@@ -14,6 +14,7 @@ import { RecordConverter } from '../records.ts';
 import { Utf8Decoder } from '../text.ts';
 
 const SCIENTIFIC_NUMBER = /^-?(\d)(?:[.,](\d+))?E\+?(\d+)$/;
+const VALUE_COLUMN = /^(?:val|value|result|input|output)$/i;
 const LITERALS: { readonly [word: string]: Json } = {
   true: true,
   false: false,
@@ -47,6 +48,7 @@ export class CsvParser implements Parser {
     let at = header.line;
     const shortRows: (readonly [line: number, cells: number])[] = [];
     const fractions = new Map<number, string>();
+    const mayBeCut = cutRowDetector(text, header, this.#options.fields);
     try {
       parse(text, {
         delimiter: header.separator,
@@ -58,6 +60,7 @@ export class CsvParser implements Parser {
         on_record: (cells: readonly string[], { lines }) => {
           at = lines;
           if (cells.length === 1 && cells[0]!.startsWith('```')) return null;
+          if (mayBeCut?.(cells, lines) && this.#options.isRowCut?.(lines)) return null;
           if (cells.length < header.names.length) shortRows.push([lines, cells.length]);
           rejectSecondSpelling(cells, header, fractions);
           records.push(parseRow(cells, header), lines);
@@ -96,6 +99,30 @@ function withoutTornRow(text: string, { separator }: Header): string {
     /^\s*(?:```)?$/.test(last) ||
     (text.split('"').length % 2 === 1 && cellsOf(last) >= cellsOf(above));
   return isWhole ? text : text.slice(0, start);
+}
+
+/**
+ * Many whole files lack the final newline, so the last value is in doubt only if it is the start of a longer one in the file.
+ * The result takes each row in turn, and returns true for such a last row.
+ */
+function cutRowDetector(
+  text: string,
+  { names, separator }: Header,
+  fields: ParserOptions['fields'],
+): ((cells: readonly string[], line: number) => boolean) | undefined {
+  const holdsValues = names.map((name) => VALUE_COLUMN.test(fields?.get(name) ?? name));
+  const ending = text.slice(text.lastIndexOf(separator) + 1).trimStart();
+  if (/[\r\n]$/.test(text) || /["\r\n]/.test(ending) || !holdsValues.at(-1)) return undefined;
+
+  const lastLine = text.split('\n').length;
+  const continues = (word: string): boolean => word.length > ending.length && word.startsWith(ending);
+  let hasLonger = false;
+  return (cells, line) => {
+    hasLonger ||= cells.some(
+      (cell, at) => holdsValues[at] && [cell, ...cell.split(/[\s,"[\]]/)].some(continues),
+    );
+    return hasLonger && line === lastLine;
+  };
 }
 
 function parseRow(cells: readonly string[], { names, separator }: Header): { readonly [name: string]: Json } {
