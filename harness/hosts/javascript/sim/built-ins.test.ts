@@ -53,8 +53,8 @@ function guardedFunctions(...treatments: Treatment[]): (readonly [name: string, 
   });
 }
 
-test('no function that the lists call replaced, refused or noted is still the real one', () => {
-  const real = guardedFunctions('replaced', 'refused', 'caveat').filter(([, value]) => !isProxy(value));
+test('no function that the lists call replaced or refused is still the real one', () => {
+  const real = guardedFunctions('replaced', 'refused').filter(([, value]) => !isProxy(value));
 
   expect(real.map(([name]) => name)).toEqual([]);
 });

@@ -3,12 +3,11 @@
  * have a clock or a generator. Constants are left out. `built-ins.test.ts` fails if Node.js has a name that is missing here.
  *
  * - `pure`: it is passed through, because it reads no clock, draws nothing and does not wait for the machine.
- * - `replaced`: the simulator has a function in its place.
+ * - `replaced`: the simulator has a function in its place. If that leaves out an effect, such as a diagnostic file, the run says so.
  * - `derived`: it is simulated or refused through its members, through the node's own `process` and modules, or through what it calls.
  * - `refused`: a call ends the run, and names it.
- * - `caveat`: a call gives the run a caveat, because its result may not repeat or its effect is left out.
  */
-export type Treatment = 'pure' | 'replaced' | 'derived' | 'refused' | 'caveat';
+export type Treatment = 'pure' | 'replaced' | 'derived' | 'refused';
 
 const NAMES: { readonly [owner: string]: { readonly [treatment in Treatment]?: string } } = {
   'node:_http_agent': {
@@ -77,11 +76,11 @@ const NAMES: { readonly [owner: string]: { readonly [treatment in Treatment]?: s
       getCurves getFips getHashes getMacs hash Hash hkdfSync Hmac KeyObject parsePKCS12 pbkdf2Sync privateDecrypt
       privateEncrypt publicDecrypt scryptSync secureHeapUsed setEngine setFips timingSafeEqual Verify X509Certificate`,
     replaced: `argon2 checkPrime createDiffieHellman decapsulate diffieHellman generateKey generateKeyPair generateKeyPairSync
-      generateKeySync generatePrime generatePrimeSync hkdf pbkdf2 prng pseudoRandomBytes randomBytes randomFill
-      randomFillSync randomInt randomUUID randomUUIDv7 rng scrypt sign verify`,
+      generateKeySync generatePrime generatePrimeSync hkdf pbkdf2 prng pseudoRandomBytes publicEncrypt
+      randomBytes randomFill randomFillSync randomInt randomUUID randomUUIDv7 rng scrypt sign verify`,
     derived: `createDiffieHellmanGroup createECDH createSign DiffieHellman DiffieHellmanGroup ECDH getDiffieHellman getRandomValues
       Sign subtle webcrypto`,
-    caveat: `encapsulate publicEncrypt`,
+    refused: `encapsulate`,
   },
   'node:dgram': {
     refused: `createSocket Socket`,
@@ -101,8 +100,8 @@ const NAMES: { readonly [owner: string]: { readonly [treatment in Treatment]?: s
       Resolver resolveSoa resolveSrv resolveTlsa resolveTxt reverse`,
   },
   'node:domain': {
-    derived: `_stack active Domain`,
-    caveat: `create createDomain`,
+    derived: `_stack active`,
+    refused: `create createDomain Domain`,
   },
   'node:events': {
     pure: `addAbortListener captureRejections captureRejectionSymbol defaultMaxListeners errorMonitor EventEmitter
@@ -152,9 +151,8 @@ const NAMES: { readonly [owner: string]: { readonly [treatment in Treatment]?: s
     pure: `_findPath _initPaths _nodeModulePaths _pathCache _preloadModules _readPackage _resolveFilename _resolveLookupPaths
       _stat builtinModules constants findPackageJSON findSourceMap flushCompileCache getCompileCacheDir getSourceMapsSupport
       globalPaths isBuiltin runMain setSourceMapsSupport SourceMap stripTypeScriptTypes wrap wrapper`,
-    replaced: `_load enableCompileCache syncBuiltinESMExports`,
+    replaced: `_load enableCompileCache register registerHooks syncBuiltinESMExports`,
     derived: `_cache _extensions createRequire Module`,
-    caveat: `register registerHooks`,
   },
   'node:net': {
     pure: `_normalizeArgs BlockList getDefaultAutoSelectFamily getDefaultAutoSelectFamilyAttemptTimeout isIP isIPv4 isIPv6
@@ -172,24 +170,22 @@ const NAMES: { readonly [owner: string]: { readonly [treatment in Treatment]?: s
   },
   'node:perf_hooks': {
     pure: `constants`,
-    replaced: `eventLoopUtilization monitorEventLoopDelay timerify`,
+    replaced: `createSlidingWindowHistogram eventLoopUtilization monitorEventLoopDelay timerify`,
     derived: `createHistogram importHistogram Performance performance PerformanceEntry PerformanceMark PerformanceMeasure
       PerformanceObserver PerformanceObserverEntryList PerformanceResourceTiming`,
-    caveat: `createSlidingWindowHistogram`,
   },
   'node:process': {
     pure: `_eval _exiting _preload_modules _print_eval
       _startProfilerIdleNotifier _stopProfilerIdleNotifier _tickCallback
       allowedNodeEnvironmentFlags arch argv0 config constrainedMemory debugPort domain execPath features getegid geteuid
       getgid getgroups getuid moduleLoadList platform ref release sourceMapsEnabled unref version versions`,
-    replaced: `_getActiveHandles _getActiveRequests _rawDebug abort availableMemory chdir cpuUsage cwd dlopen exit
-      getActiveResourcesInfo getBuiltinModule hasUncaughtExceptionCaptureCallback hrtime kill loadEnvFile memoryUsage
-      nextTick openStdin reallyExit resourceUsage setSourceMapsEnabled setUncaughtExceptionCaptureCallback threadCpuUsage
-      umask uptime`,
+    replaced: `_getActiveHandles _getActiveRequests _rawDebug abort availableMemory binding chdir cpuUsage cwd dlopen exit
+      getActiveResourcesInfo getBuiltinModule hasUncaughtExceptionCaptureCallback hrtime initgroups kill loadEnvFile
+      memoryUsage nextTick openStdin reallyExit resourceUsage setegid seteuid setgid setgroups setSourceMapsEnabled setuid
+      setUncaughtExceptionCaptureCallback threadCpuUsage umask uptime`,
     derived: `_events _eventsCount _fatalException _maxListeners argv channel connected disconnect emitWarning env execArgv exitCode
       finalization mainModule pid ppid report send stderr stdin stdout title`,
     refused: `_debugEnd _debugProcess _kill _linkedBinding addUncaughtExceptionCaptureCallback execve`,
-    caveat: `binding initgroups setegid seteuid setgid setgroups setuid`,
   },
   'node:punycode': {
     pure: `decode encode toASCII toUnicode ucs2 version`,
@@ -245,7 +241,7 @@ const NAMES: { readonly [owner: string]: { readonly [treatment in Treatment]?: s
   },
   'node:trace_events': {
     pure: `getEnabledCategories`,
-    caveat: `createTracing`,
+    replaced: `createTracing`,
   },
   'node:tty': {
     replaced: `isatty`,
@@ -276,10 +272,10 @@ const NAMES: { readonly [owner: string]: { readonly [treatment in Treatment]?: s
   'node:v8': {
     pure: `cachedDataVersionTag DefaultDeserializer DefaultSerializer deserialize Deserializer isStringOneByteRepresentation
       serialize Serializer startupSnapshot stopCoverage`,
-    replaced: `getHeapCodeStatistics getHeapSpaceStatistics getHeapStatistics setFlagsFromString`,
+    replaced: `getCppHeapStatistics getHeapCodeStatistics getHeapSnapshot getHeapSpaceStatistics getHeapStatistics setFlagsFromString
+      setHeapProfileNearHeapLimit setHeapSnapshotNearHeapLimit takeCoverage writeHeapSnapshot`,
     derived: `promiseHooks`,
-    caveat: `GCProfiler getCppHeapStatistics getHeapSnapshot queryObjects setHeapProfileNearHeapLimit setHeapSnapshotNearHeapLimit
-      startCpuProfile startHeapProfile takeCoverage writeHeapSnapshot`,
+    refused: `GCProfiler queryObjects startCpuProfile startHeapProfile`,
   },
   'node:vm': {
     pure: `constants isContext`,
@@ -311,7 +307,7 @@ const NAMES: { readonly [owner: string]: { readonly [treatment in Treatment]?: s
     derived: `dlclose dlsym exportArrayBuffer exportArrayBufferView exportBuffer exportString getCurrentEventLoop getFloat32
       getFloat64 getInt16 getInt32 getInt64 getInt8 getRawPointer getUint16 getUint32 getUint64 getUint8 setFloat32
       setFloat64 setInt16 setInt32 setInt64 setInt8 setUint16 setUint32 setUint64 setUint8 toArrayBuffer toBuffer toString`,
-    caveat: `dlopen DynamicLibrary`,
+    refused: `dlopen DynamicLibrary`,
   },
   'node:sea': {
     pure: `getAsset getAssetAsBlob getAssetKeys getRawAsset isSea`,
@@ -358,7 +354,7 @@ const NAMES: { readonly [owner: string]: { readonly [treatment in Treatment]?: s
   },
   'Storage.prototype': {
     pure: `clear getItem key removeItem`,
-    caveat: `setItem`,
+    refused: `setItem`,
   },
   crypto: {
     replaced: `getRandomValues randomUUID`,

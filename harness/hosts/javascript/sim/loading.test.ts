@@ -143,7 +143,7 @@ describe("a system's top level changes no real file", () => {
       "new (process.getBuiltinModule('worker_threads').Worker)('', { eval: true }); await 0;",
       'a worker thread or WASI ran',
     ],
-    ["process.binding('fs');", 'a native addon'],
+    ["process.binding('fs'); await 0;", 'a native addon'],
   ])('and `%s`, which could, is a caveat', async (top, caveat) => {
     const { run, faultline } = project({
       'system.mjs': `${HEAD} ${top} ${DEFINED}`,

@@ -1,4 +1,4 @@
-/** Gives built-in modules the refusals and caveats that `built-ins.ts` lists, unless another file of this folder simulates them. */
+/** Gives built-in modules the refusals that `built-ins.ts` lists, unless another file of this folder simulates them. */
 import Module from 'node:module';
 import { OWNERS, treatmentsOf } from '../built-ins.ts';
 import { currentNode, LOCKSTEP_ADVICE, refuse, runAsHarness, type RunningNode } from '../guard.ts';
@@ -77,25 +77,23 @@ export function guardModule(name: string): void {
   if (name.startsWith('inspector')) {
     const inspector = optionalBuiltIn('node:inspector') as { readonly Session?: typeof Object };
     guardExports(inspector, 'node:inspector');
-    guardCall(inspector.Session?.prototype ?? {}, 'connect', 'caveat', 'node:inspector');
+    replace(inspector.Session?.prototype ?? {}, 'connect', (node, _, original) => {
+      node.escapes.add('unsimulated connect() of node:inspector');
+      return runAsHarness(original);
+    });
   }
   watchModule(exports, name);
 }
 
 function guardExports(exports: object, owner: string): void {
   for (const [name, treatment] of treatmentsOf(owner) ?? [])
-    if (treatment === 'refused' || treatment === 'caveat') guardCall(exports, name, treatment, owner);
+    if (treatment === 'refused') refuseCalls(exports, name, owner);
 }
 
 /** Leaves alone a function that has been replaced already. */
-function guardCall(exports: object, name: string, treatment: 'refused' | 'caveat', owner: string): void {
-  const guarded = <Result>(call: () => Result): Result => {
-    const node = currentNode();
-    if (node === undefined) return call();
-    if (treatment === 'refused') refuse(`${name}() of ${owner}`, LOCKSTEP_ADVICE);
-    node.escapes.add(`unsimulated ${name}() of ${owner}`);
-    return runAsHarness(call);
-  };
+function refuseCalls(exports: object, name: string, owner: string): void {
+  const guarded = <Result>(call: () => Result): Result =>
+    currentNode() === undefined ? call() : refuse(`${name}() of ${owner}`, LOCKSTEP_ADVICE);
   replaceWith(exports, name, {
     apply: (...call) => guarded(() => Reflect.apply(...call) as unknown),
     construct: (...call) => guarded(() => Reflect.construct(...call) as object),

@@ -25,6 +25,7 @@ import { watchForPatches } from './patches.ts';
 import { replaceProcess } from './process.ts';
 import { replaceRandomness } from './random.ts';
 import { countReplacements } from './replace.ts';
+import { replaceRsaPadding } from './rsa-padding.ts';
 import { replaceSaltedCalls } from './salts.ts';
 import { countWatched } from './slots.ts';
 import { replaceStamps } from './stamps.ts';
@@ -69,6 +70,7 @@ function replaceOnce(): void {
   replaceSubtle();
   replaceKeyGeneration();
   replaceSaltedCalls();
+  replaceRsaPadding();
   replaceCryptoJobs();
   replaceCompression();
   replaceWebAssembly();

@@ -3,22 +3,30 @@
  * code that loads outside a simulation (`loading.ts`).
  */
 import Module from 'node:module';
+import { Readable } from 'node:stream';
 import v8 from 'node:v8';
 import { adapterFor } from '../adapters/index.ts';
+import { currentNode, LOCKSTEP_ADVICE, refuse } from '../guard.ts';
 import { filesInUse, noteEscape } from '../loading.ts';
 import { optionalBuiltIn, replaceWith } from './replace.ts';
 import { guardedAddon, isAddonAllowed } from '../addon-guard.ts';
 
 /** The flags with which V8 writes logs, profiles and traces. Others, such as `--expose-gc`, write nothing. */
 const WRITING_FLAG = /log|prof|trace|redirect|dump|snapshot/;
-/** The native halves of `node:fs` and `node:child_process`. */
-const WRITING_BINDING = /^(fs|spawn_sync|process_wrap|pipe_wrap)$/;
+/** Older libraries ask for these. The others are the native halves of modules such as `node:fs`. */
+const PURE_BINDING = /^(buffer|config|constants|http_parser|natives|url|util|uv)$/;
 /** `module.constants.compileCacheStatus.DISABLED`. */
 const CACHE_DISABLED = 3;
 
 export function guardNativeWrites(): void {
-  for (const name of ['writeHeapSnapshot', 'setHeapSnapshotNearHeapLimit', 'takeCoverage'])
+  for (const name of [
+    'writeHeapSnapshot',
+    'setHeapSnapshotNearHeapLimit',
+    'setHeapProfileNearHeapLimit',
+    'takeCoverage',
+  ])
     intercept(v8, name, ([file]) => skipDiagnostics(name === 'writeHeapSnapshot' ? (file ?? '') : undefined));
+  intercept(v8, 'getHeapSnapshot', () => skipDiagnostics(Readable.from([], { objectMode: false })));
   intercept(v8, 'setFlagsFromString', ([flags], original) =>
     WRITING_FLAG.test(String(flags)) ? skipDiagnostics(undefined) : original(),
   );
@@ -31,7 +39,7 @@ export function guardNativeWrites(): void {
   intercept(Module, 'enableCompileCache', () => ({ status: CACHE_DISABLED }));
 
   const ffi = optionalBuiltIn('node:ffi');
-  intercept(ffi, 'dlopen', (_, original) => (noteEscape('native'), original()));
+  intercept(ffi, 'dlopen', (_, original) => (guardNativeCode('dlopen() of node:ffi'), original()));
   intercept(process, 'dlopen', ([module, file], original) => {
     original();
     if (adapterFor(String(file))?.adapt !== undefined) return;
@@ -41,15 +49,21 @@ export function guardNativeWrites(): void {
   });
   replaceWith(ffi, 'DynamicLibrary', {
     construct: (target, args, newTarget) => (
-      noteEscape('native'),
+      guardNativeCode('DynamicLibrary() of node:ffi'),
       Reflect.construct(target, args, newTarget) as object
     ),
   });
   intercept(process, 'binding', ([name], original) => {
-    if (WRITING_BINDING.test(String(name))) noteEscape('native');
+    if (!PURE_BINDING.test(String(name))) guardNativeCode(`process.binding('${String(name)}')`);
     return original();
   });
   intercept(process, 'execve', () => filesInUse()!.user.refuse('process.execve()'));
+}
+
+/** Code outside a node, such as a shared package, may use native code. */
+function guardNativeCode(name: string): void {
+  if (currentNode() !== undefined) refuse(name, LOCKSTEP_ADVICE);
+  noteEscape('native');
 }
 
 /** A diagnostic file would describe Faultline's process instead of the node, so it is not written. */

@@ -1,4 +1,4 @@
-/** Gives a caveat to the results for which OpenSSL draws a nonce or a padding that no caller can supply. */
+/** Gives a caveat to the results for which OpenSSL draws a nonce or a salt that no caller can supply. */
 import nodeCrypto, { KeyObject } from 'node:crypto';
 import type { RunningNode } from '../guard.ts';
 import { replace } from './replace.ts';
@@ -16,12 +16,10 @@ export function replaceSaltedCalls(): void {
     noteSalt(node, 'sign', [null, null, key]);
     return signature;
   });
-  replace(nodeCrypto, 'publicEncrypt', (node, _, original) => unseeded(node, 'publicEncrypt()', original()));
 }
 
 /** Call after the function `name` of `node:crypto` has succeeded with these arguments. */
 export function noteSalt(node: RunningNode, name: string, args: readonly unknown[]): void {
-  if (name === 'encapsulate') unseeded(node, 'encapsulate()', undefined);
   if (name !== 'sign') return;
 
   const { key = args[2], padding, saltLength } = Object(args[2]) as { readonly [option: string]: unknown };

@@ -83,6 +83,12 @@ function replaceResourceUse(): void {
     (original() as v8.HeapSpaceInfo[]).map((space) => ({ ...zeroed(space), space_name: space.space_name })),
   );
   replace(v8, 'getHeapCodeStatistics', (_, __, original) => zeroed(original() as object));
+  replace(v8, 'getCppHeapStatistics', (_, [level = 'detailed'], original) => ({
+    ...zeroed(original() as object),
+    space_statistics: [],
+    type_names: [],
+    detail_level: level,
+  }));
   replace(os, 'loadavg', () => [0, 0, 0]);
   replace(os, 'cpus', (node, _, original) =>
     (original() as os.CpuInfo[]).map(({ model, times }) => ({

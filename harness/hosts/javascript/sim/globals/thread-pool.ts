@@ -13,7 +13,7 @@ const MAX_CACHED_MODULES = 16;
 
 /** The functions of `node:crypto` that take a callback. Each has a synchronous form, with or without the suffix `Sync`. */
 const CRYPTO_JOBS =
-  'pbkdf2 scrypt hkdf generateKeyPair generateKey generatePrime checkPrime argon2 diffieHellman encapsulate decapsulate sign verify'.split(
+  'pbkdf2 scrypt hkdf generateKeyPair generateKey generatePrime checkPrime argon2 diffieHellman decapsulate sign verify'.split(
     ' ',
   );
 

@@ -1,6 +1,6 @@
 /** Gives each node its own marks, measures and timings of `performance`, on its own clock. */
 import perfHooks, { type RecordableHistogram } from 'node:perf_hooks';
-import { currentNode, type RunningNode } from '../guard.ts';
+import { currentNode, LOCKSTEP_ADVICE, refuse, type RunningNode } from '../guard.ts';
 import { uptimeOf } from './clocks.ts';
 import { perNode } from './realm.ts';
 import { replace } from './replace.ts';
@@ -64,6 +64,12 @@ function replaceHistogramClocks(): void {
       }
       return Object.defineProperties(timerified, { name: { value: name }, length: { value: length } });
     });
+
+  replace(perfHooks, 'createSlidingWindowHistogram', (_, [options], original) =>
+    options?.chunkDuration === undefined
+      ? original()
+      : refuse('createSlidingWindowHistogram() with `chunkDuration`', LOCKSTEP_ADVICE),
+  );
 
   const latest = new WeakMap<RecordableHistogram, number>();
   const prototype = Object.getPrototypeOf(perfHooks.createHistogram()) as object;

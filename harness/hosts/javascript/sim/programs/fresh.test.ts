@@ -159,7 +159,18 @@ test("a context has the node's clock and random numbers, and its object stays as
 
 test.each([
   ["process.env.TZ = 'no zone'; new Date().getHours();", ended(0, /! .*`TZ`/)],
-  ["(await import('node:domain')).create();", ended(0, /! a node used node:domain/)],
+  ["(await import('node:domain')).create();", ended(254, /create\(\) of node:domain/)],
+  ["process.binding('constants');", QUIET],
+  ["process.binding('fs');", ended(254, /process.binding\('fs'\)/)],
+  ["(await import('node:v8')).getHeapSnapshot().resume();", ended(0, /! .*heap snapshot/)],
+  [
+    "(await import('node:perf_hooks')).createSlidingWindowHistogram({ chunks: 2, recordsPerChunk: 9 });",
+    QUIET,
+  ],
+  [
+    "(await import('node:perf_hooks')).createSlidingWindowHistogram({ chunks: 2, chunkDuration: 9 });",
+    ended(254, /chunkDuration/),
+  ],
   ["(await import('node:module')).register('./hooks.mjs');", ended(0, /! the hooks that/)],
   ["(await import('node:repl')).start();", ended(254, /start\(\) of node:repl/)],
   ['process._debugEnd();', ended(254, /of node:process/)],
