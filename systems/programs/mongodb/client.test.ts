@@ -51,3 +51,18 @@ test.each([
     expect((await invokeAndWait(client, cas)).type).toBe(withoutRetry);
   },
 );
+
+test.each([
+  ['refused too', 'fail'],
+  ['lost', 'info'],
+])('a retried write that a secondary refuses, after an attempt that was %s, is %s', async (first, type) => {
+  const refusal = { ok: 0, code: 10_107, errmsg: 'not primary', errorLabels: ['RetryableWriteError'] };
+  let requests = 0;
+  const { port } = await mongoServer((socket) =>
+    ++requests === 1 && first === 'lost' ? socket.destroy() : socket.write(mongoAnswer(refusal)),
+  );
+  const client = clientFor(system, envWithPorts(port), { retries: true });
+
+  expect((await invokeAndWait(client, { f: 'put', key: 'k1', value: '1' }, 60_000)).type).toBe(type);
+  expect(requests).toBe(2);
+});

@@ -15,7 +15,7 @@ import {
   type MongoClient,
   type MongoError,
 } from './library.ts';
-import { DUPLICATE_KEY, outcomeOf } from './outcomes.ts';
+import { DUPLICATE_KEY, NOT_WRITABLE_PRIMARY, outcomeOf } from './outcomes.ts';
 
 /** `documents` has one document for each key, and `members` one for each row of a group. */
 export const COLLECTIONS = ['documents', 'members'];
@@ -37,6 +37,8 @@ export class MongoAdapter implements Adapter {
   readonly #connections: Connections<NodeId, MongoClient>;
   /** The number of requests that ended with an error, including those that the client library then repeated. */
   #failedRequests = 0;
+  /** With `retries`, the requests of the current operation that no node has refused, and that may therefore take effect. */
+  readonly #unrefusedRequests = new Set<number>();
 
   constructor(env: ProgramEnv, options: MongoOptions) {
     const { retries, socketTimeout } = options;
@@ -51,7 +53,12 @@ export class MongoAdapter implements Adapter {
           // A retry waits for the server to come back.
           ...(retries && { serverSelectionTimeoutMS: 10_000, monitorCommands: true }),
         });
-        client.on('commandFailed', () => this.#failedRequests++);
+        client.on('commandStarted', ({ requestId }) => this.#unrefusedRequests.add(requestId));
+        client.on('commandFailed', ({ requestId, failure }) => {
+          this.#failedRequests++;
+          if (failure?.name === 'MongoServerError' && failure.code === NOT_WRITABLE_PRIMARY)
+            this.#unrefusedRequests.delete(requestId);
+        });
         return client;
       },
       close: disconnect,
@@ -65,12 +72,13 @@ export class MongoAdapter implements Adapter {
   async invoke(invocation: Invocation, attempt: Attempt): Promise<Outcome> {
     const client = await this.#connections.acquire(attempt.node!, attempt);
     const isTransaction = invocation.f === 'txn';
+    this.#unrefusedRequests.clear();
     try {
       return await (isTransaction
         ? this.#runTransaction(client, invocation, attempt)
         : this.#runOperation(client, invocation, attempt));
     } catch (error) {
-      const write = this.#options.retries ? 'retried write' : 'write';
+      const write = this.#unrefusedRequests.size > 0 ? 'retried write' : 'write';
       const stage = !attempt.wasSent || isRead(invocation) ? 'no effect' : isTransaction ? 'commit' : write;
       return outcomeOf(error as MongoError, stage);
     }

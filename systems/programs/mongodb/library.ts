@@ -47,7 +47,10 @@ export interface MongoClient {
   startSession(options: Document): Session;
   db(name: string): Database;
   /** Requires the option `monitorCommands`. */
-  on(event: 'commandFailed', listener: () => void): void;
+  on(
+    event: 'commandStarted' | 'commandFailed',
+    listener: (event: { readonly requestId: number; readonly failure?: MongoError }) => void,
+  ): void;
 }
 
 interface MongoLibrary {

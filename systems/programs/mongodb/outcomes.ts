@@ -2,7 +2,7 @@
 import { shortLine, type Outcome } from '../kit/outcome.ts';
 import type { MongoError } from './library.ts';
 
-const NOT_WRITABLE_PRIMARY = 10_107;
+export const NOT_WRITABLE_PRIMARY = 10_107;
 /** The node is not the primary, or is stepping or shutting down. */
 const WRONG_NODE = [NOT_WRITABLE_PRIMARY, 13_435, 13_436, 11_600, 11_602, 189, 91];
 /** The error codes WriteConflict and NoSuchTransaction. */
