@@ -21,6 +21,8 @@ export interface FailureContext {
   readonly isUndisturbed?: boolean | undefined;
   /** Whether the network loses messages outside faults too. A node may report the timeout that follows as any error. */
   readonly isLossy?: boolean | undefined;
+  /** Whether the system is one node that can reach no other server, so that a fault can break only the connections of its clients. */
+  readonly isAlone?: boolean | undefined;
   readonly settle?: number | undefined;
 }
 
@@ -50,6 +52,8 @@ export class Disturbances {
 
   /** A pause loses no bytes and ends no process. */
   #mayHaveBrokenConnections = false;
+  /** An action or a procedure may restart one of several processes of a node. */
+  #hasRunCommands = false;
   /** The most operations that were open at once. A pool has no more connections than that, and a fault may break each idle one. */
   #mostOpen = 0;
   /** By node: one further connection for each request that timed out during a fault, less one for each error that was excused as a broken one. */
@@ -75,6 +79,7 @@ export class Disturbances {
     const fault = this.#faults.push(op);
     if (fault !== undefined) this.#activeFaults.add(fault);
     this.#mayHaveBrokenConnections ||= isExit || (fault !== undefined && fault.name !== 'pause');
+    this.#hasRunCommands ||= fault?.name === 'do' || fault?.name === 'procedure';
     for (const active of this.#activeFaults) {
       if (active.outcome === 'starting' || active.outcome === 'on') continue;
       this.#activeFaults.delete(active);
@@ -131,8 +136,9 @@ export class Disturbances {
     if (!this.#hasServed(this.#nodes, node, invoked)) return 'recovery';
     if (this.#lastEvent >= 0 && !this.#hasServed(this.#functions, f, invoked)) return 'recovery';
 
-    // Each connection that a pool may have had during the last fault excuses one failure.
-    if (this.#mayHaveBrokenConnections && extra + this.#mostOpen > 0) {
+    // Each connection that a pool may have had during the last fault excuses one failure. A status came over a working one.
+    const hasNoPool = this.#context.isAlone === true && !this.#hasRunCommands && isServerError(op);
+    if (this.#mayHaveBrokenConnections && !hasNoPool && extra + this.#mostOpen > 0) {
       this.#extraConnections.set(node, extra - 1);
       return 'recovery';
     }

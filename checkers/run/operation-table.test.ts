@@ -77,6 +77,8 @@ test.each<[string, string, string, FailureContext?]>([
   ['errors before the node has served again', 'crash heal ok/put/n2 500 500', ''],
   ['errors before the function has worked again', 'crash heal ok/get 500 500', ''],
   ['one broken connection after each fault', 'crash heal ok 500 crash heal ok 500', ''],
+  ['a server error of a node that has no pool', 'crash heal ok 500', 'error 500', { isAlone: true }],
+  ['a broken connection to such a node', 'crash heal ok thrown', '', { isAlone: true }],
   ['more errors than connections', 'crash heal ok 500 500', 'error 500'],
   ['a further connection for a request that timed out', 'crash timeout heal ok 500 500', ''],
   ['errors after a fault that lasts', 'flip heal ok 500 500', ''],

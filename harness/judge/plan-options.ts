@@ -118,6 +118,7 @@ function finalChecksOf(plan: Plan): FinalChecks {
     isUsersModule: runs === 'modules' && isSystemPath(plan.system.name),
     isBuiltIn: described === undefined && !isSystemPath(plan.system.name),
     isLossy,
+    isAlone: isVirtual && planTopology(plan).nodes.length === 1,
     isUndisturbed:
       isVirtual &&
       !isLossy &&
