@@ -112,6 +112,22 @@ type Checked = CaveatFields & { readonly checker: string };
 /** A caveat whose `check` defaults to the check that reports it. */
 export type OwnCaveat = Remark & { readonly check?: string };
 
+export const NO_FAULTS: Caveat = {
+  check: 'faults',
+  stance: 'scope',
+  cause: 'no-faults',
+  reason: 'no fault was injected, so this says nothing about fault tolerance',
+};
+
+export const NO_LASTING_FAULT = {
+  part: 'outage',
+  cause: 'not-exercised',
+  reason: 'no tolerated fault outlasted require.outage',
+} as const;
+
+export const describeIdleServer = (name: string): string =>
+  `${name} got no request from any node during the workload`;
+
 /** Says why a run tested less than its plan asks for. Whether that stops a gate is decided by what is lacking. */
 export function diagnosisCaveat(reason: string, part?: string): OwnCaveat {
   return { stance: 'scope', cause: 'diagnosis', ...(part && { part }), reason };

@@ -167,7 +167,7 @@ export class InvariantsChecker implements Checker {
     return withCaveats(
       this.#buildResult(valid(satisfiedNames.length > 0 ? samples : null), summary, details),
       [
-        ...[...untested].map(([name, { why }]) => idleCaveat(name, `was not checked: ${why}`, false)),
+        ...[...untested].map(([name, { why }]) => idleCaveat(name, why, false)),
         ...idle.filter(({ part }) => !untested.has(part!)),
         ...(this.#systemInvariants?.caveats ?? []),
       ],
@@ -186,7 +186,7 @@ export class InvariantsChecker implements Checker {
       if (!isIdle || invariant instanceof PerGroupInvariant) return [];
 
       const why = hasStatus ? first && describeAbsence(first) : 'no node reported a status';
-      return [idleCaveat(name, `compared nothing${why === undefined ? '' : `: ${why}`}`, isAsked)];
+      return [idleCaveat(name, why, isAsked)];
     });
   }
 
@@ -254,8 +254,12 @@ export class InvariantsChecker implements Checker {
 }
 
 /** Only an invariant that the user has written must have been able to fail. */
-function idleCaveat(part: string, predicate: string, isAsked: boolean): OwnCaveat {
-  const caveat = { cause: 'nothing-compared', part, reason: `${part} ${predicate}` } as const;
+function idleCaveat(part: string, why: string | undefined, isAsked: boolean): OwnCaveat {
+  const caveat = {
+    cause: 'nothing-compared',
+    part,
+    reason: `${part} compared nothing${why === undefined ? '' : `: ${why}`}`,
+  } as const;
   return isAsked ? { ...caveat, stance: 'unchecked', remedy: WAIVER } : { ...caveat, stance: 'scope' };
 }
 

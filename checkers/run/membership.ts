@@ -66,15 +66,15 @@ export function undeclaredChangeOf(
 
 /** Returns the excuse of a fault that `changesMembers`. */
 export function memberChangeExcuse({ name, parameters }: Pick<Fault, 'name' | 'parameters'>): Excuse {
-  const excuse = { stance: 'scope', cause: 'member-change' } as const;
-  return traitsOfFault(name).leaves === 'action'
-    ? {
-        ...excuse,
-        reason: `the action ${actionOf(parameters)} changes the members`,
-        remedy:
-          getOwnProperty(parameters, 'procedure') === undefined
-            ? 'run without that action'
-            : 'also test the system without the procedure',
-      }
-    : { ...excuse, reason: 'a member was replaced', remedy: `run without \`${name}\`` };
+  const subject =
+    traitsOfFault(name).leaves === 'action' ? `the action ${actionOf(parameters)}` : `\`${name}\``;
+  return {
+    stance: 'scope',
+    cause: 'member-change',
+    reason: `${subject} changes the members`,
+    remedy:
+      getOwnProperty(parameters, 'procedure') === undefined
+        ? `run without ${subject}`
+        : 'also test the system without the procedure',
+  };
 }

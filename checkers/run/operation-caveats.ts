@@ -51,20 +51,17 @@ function caveatOf(
   const operations = plural(errors.total, 'operation');
   const example = unexplained ?? first;
   const where = nodes.size === 0 ? '' : ` on ${joinWithAnd([...nodes].sort())}`;
-  const wording =
-    kind === 'timeout' && !isServerError(example)
-      ? {
-          part: 'timeouts',
-          reason: `${operations} timed out without any fault, first op ${example.index} (${example.f})`,
-          remedy: 'look for a request that is never answered, or raise `workload.opTimeout`',
-        }
-      : {
-          part,
-          reason: `no fault explains the errors of ${operations} (${joinWithAnd([...functions].sort())}${where}), first op ${example.index}: ${error}`,
-          remedy: EXPECTED_ERROR_REMEDY,
-        };
-  // Whether a history from elsewhere had a fault is not known.
-  return { stance: unexplained !== undefined && isRun ? 'doubt' : 'scope', cause: 'tolerated', ...wording };
+  const isTimeout = kind === 'timeout' && !isServerError(example);
+  return {
+    // Whether a history from elsewhere had a fault is not known.
+    stance: unexplained !== undefined && isRun ? 'doubt' : 'scope',
+    cause: 'tolerated',
+    part: isTimeout ? 'timeouts' : part,
+    reason: `no fault explains the errors of ${operations} (${joinWithAnd([...functions].sort())}${where}), first op ${example.index}: ${isTimeout ? 'timed out' : error}`,
+    remedy: isTimeout
+      ? 'look for a request that is never answered, or raise `workload.opTimeout`'
+      : EXPECTED_ERROR_REMEDY,
+  };
 }
 
 /** A stale replica would go unnoticed on a node whose state no client saw. */

@@ -7,7 +7,7 @@
 import type { Op } from '../../history/op.ts';
 import { joinWithAnd, plural } from '../../history/wording.ts';
 import { invalidResultFields } from '../anomalies.ts';
-import { withCaveats, type OwnCaveat } from '../caveats.ts';
+import { describeIdleServer, withCaveats, type OwnCaveat } from '../caveats.ts';
 import { DEFECT, TOO_FEW_OPERATIONS, valid } from '../conclusion.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { formatLogLine } from './crashes/log-lines.ts';
@@ -85,7 +85,7 @@ export class SettledStateChecker implements Checker {
         stance: 'scope',
         cause: 'not-exercised',
         part,
-        reason: `the stand-in ${part} got no request`,
+        reason: describeIdleServer(`the stand-in ${part}`),
       })),
     ]);
   }

@@ -1,7 +1,13 @@
 /** The rules that every check's result must pass through, and the caveats that belong to the run rather than to one check. */
 import { invalidResultFields, type Anomaly } from '../../checkers/anomalies.ts';
 import { entryOfCheck } from '../../checkers/catalogue.ts';
-import { describeCaveat, withCaveats, type Caveat, type OwnCaveat } from '../../checkers/caveats.ts';
+import {
+  describeCaveat,
+  NO_FAULTS,
+  withCaveats,
+  type Caveat,
+  type OwnCaveat,
+} from '../../checkers/caveats.ts';
 import { TOO_FEW_OPERATIONS } from '../../checkers/conclusion.ts';
 import { detailsOf } from '../../checkers/details.ts';
 import type { AnswersDetails } from '../../checkers/run/answers.ts';
@@ -16,13 +22,6 @@ import { OperationTable } from '../../checkers/run/operation-table.ts';
 import type { CheckResult } from '../../checkers/types.ts';
 import type { Op } from '../../history/op.ts';
 import { undecidedChecks } from './findings/undecided.ts';
-
-const NO_FAULTS: Caveat = {
-  check: 'faults',
-  stance: 'scope',
-  cause: 'no-faults',
-  reason: 'no fault was injected, so this says nothing about fault tolerance',
-};
 
 /** Beside a failure, scope with these causes would only distract. */
 const ONLY_FOR_PASSES: readonly Caveat['cause'][] = [

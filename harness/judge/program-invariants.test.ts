@@ -210,8 +210,8 @@ describe('the consensus invariants', () => {
       verdict: 'valid',
       summary: 'commit-never-decreases: held in 1 status samples from 1 node',
       warnings: [
-        'one-leader-a-term was not checked: too few statuses showed a leader with its term',
-        'term-never-decreases was not checked: no status had a number as its `term`',
+        'one-leader-a-term compared nothing: too few statuses showed a leader with its term',
+        'term-never-decreases compared nothing: no status had a number as its `term`',
         expect.stringContaining('list the replicas in `system.replicaGroups`'),
       ],
     });

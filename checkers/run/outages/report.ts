@@ -3,7 +3,7 @@ import { getOwnProperty } from '../../../history/json.ts';
 import { DEFAULT_ROLE } from '../../../history/roles.ts';
 import { joinWithAnd } from '../../../history/wording.ts';
 import type { Anomaly } from '../../anomalies.ts';
-import type { OwnCaveat } from '../../caveats.ts';
+import { NO_LASTING_FAULT, type OwnCaveat } from '../../caveats.ts';
 import { CHANCE, DEFECT, DOUBT, INVALID, SUSPECT, valid, type Conclusion } from '../../conclusion.ts';
 import { hasForgottenConnections, wasActive, type Fault } from '../faults.ts';
 import { isProcedure } from '../procedures.ts';
@@ -120,8 +120,7 @@ export function describeLongestOutage({ outages, wasAsked, leftOut = {} }: Outag
 /** A short fault can cause a long outage too, so a run without a lasting fault has still tested something. */
 export function outageCaveats({ limit, lastingRounds }: OutageDetails): readonly OwnCaveat[] {
   if (limit === null || lastingRounds !== 0) return [];
-  const reason = `no tolerated fault outlasted require.outage (${formatOutageLength(limit)})`;
-  return [{ stance: 'scope', cause: 'not-exercised', part: 'outage', reason }];
+  return [{ ...NO_LASTING_FAULT, stance: 'scope' }];
 }
 
 type Judgement = Conclusion & { readonly summary: string; readonly anomalies?: readonly Anomaly[] };

@@ -1,5 +1,12 @@
 /** The caveats of a campaign: those of its seeds, added up, and those of the campaign as a whole. */
-import { describeCaveat, isGap, isOmission, type Caveat } from '../../../checkers/caveats.ts';
+import {
+  describeCaveat,
+  isGap,
+  isOmission,
+  NO_FAULTS,
+  NO_LASTING_FAULT,
+  type Caveat,
+} from '../../../checkers/caveats.ts';
 import { neverCompletedCaveat } from '../../../checkers/run/fault-effects.ts';
 import { formatWithCommas, plural } from '../../../history/wording.ts';
 import type { FailureGroup } from './failures.ts';
@@ -24,8 +31,6 @@ export interface CaveatFields {
   readonly caveats?: readonly CountedCaveat[] | undefined;
   readonly leftOut?: readonly CountedCaveat[] | undefined;
 }
-
-const NO_FAULTS_TEXT = 'no fault was injected, so the seeds say nothing about fault tolerance';
 
 export function addCaveatsOfSeed(
   sums: readonly CountedCaveat[],
@@ -86,7 +91,7 @@ export function caveatsOfWhole(report: CaveatFields): readonly Caveat[] {
   const caveats: Caveat[] = [];
 
   if (tally.faultless === tally.seeds - tally.crashed - tally.hung)
-    caveats.push({ check: 'faults', stance: 'scope', cause: 'not-exercised', reason: NO_FAULTS_TEXT });
+    caveats.push({ ...NO_FAULTS, cause: 'not-exercised' });
 
   for (const { name, completed, refusal } of report.exposure?.procedures ?? [])
     if (completed === 0 && refusal !== null && failures.length === 0)
@@ -101,10 +106,8 @@ export function caveatsOfWhole(report: CaveatFields): readonly Caveat[] {
   if (report.drawsLastingFaults === true && report.exposure?.lastingRounds === 0 && failures.length === 0)
     caveats.push({
       check: 'availability',
-      part: 'outage',
+      ...NO_LASTING_FAULT,
       stance: 'unchecked',
-      cause: 'not-exercised',
-      reason: 'require.outage was not tested: no tolerated fault outlasted it in any round',
       remedy: 'raise `--seeds`',
     });
 

@@ -128,7 +128,7 @@ test.each<[string, string, object, number, string]>([
     `return { operations: { ${KV}, get: ({ key }) => sleep(400, data.get(key)) } };`,
     { workload: { name: 'kv', opTimeout: '250ms' }, require: { okOps: 1 } },
     0,
-    'timed out without any fault',
+    ': timed out; look for a request',
   ],
 ])('%s', { tags: ['deep'] }, async (_, body, fields, exitCode, text) => {
   const name = `./system-${++count}.mjs`;

@@ -57,7 +57,7 @@ test('a search is unknown exactly if no tolerated fault outlasted the limit', as
   for (let seed = 1; exitCodes.size < 2 && seed <= 40; seed++) {
     const result = await search('--seed', String(seed), '--seeds', '1');
     const isTested = words(result).includes('outlasted require.outage in 1 round');
-    expect([result.exitCode, words(result).includes('require.outage was not tested')]).toEqual(
+    expect([result.exitCode, words(result).includes('no tolerated fault outlasted require.outage')]).toEqual(
       isTested ? [0, false] : [2, true],
     );
     exitCodes.add(result.exitCode);

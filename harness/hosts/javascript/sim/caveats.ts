@@ -15,6 +15,12 @@ export interface OutsideUse {
   readonly escapes: ReadonlySet<Escape>;
 }
 
+const ignored = (part: string, what: string): Limit => ({
+  part,
+  reason: `the simulator ignored ${what}`,
+  remedy: 'if the program depends on that, use the host `lockstep`',
+});
+
 const MAX_NAMED_HOSTS = 3;
 const ESCAPES: Readonly<Record<PlainEscape, Limit>> = {
   timer: {
@@ -45,11 +51,7 @@ const ESCAPES: Readonly<Record<PlainEscape, Limit>> = {
       "a native addon, a worker thread or WASI ran outside the simulation, where it sees and can change the real files, not the node's",
     remedy: 'if it keeps data in files, use the host `lockstep`',
   },
-  diagnostics: {
-    part: 'diagnostic files',
-    reason: 'a report, heap snapshot, profile or trace that the code asked for was not written',
-    remedy: 'to get it, use the host `process` or `lockstep`',
-  },
+  diagnostics: ignored('diagnostic files', 'a request to write a report, heap snapshot, profile or trace'),
   promise: {
     part: 'promises',
     reason: 'a synchronous handler used a promise, whose continuation the simulator follows only in part',
@@ -60,11 +62,7 @@ const ESCAPES: Readonly<Record<PlainEscape, Limit>> = {
     reason: 'no tsconfig.json says which kind of decorator a file has, so the kind was guessed',
     remedy: 'add one that includes the file, with `experimentalDecorators` for the legacy kind',
   },
-  hooks: {
-    part: 'module hooks',
-    reason: 'the hooks that a node registered with node:module were not applied to its imports',
-    remedy: 'if the program depends on them, use the host `lockstep`',
-  },
+  hooks: ignored('module hooks', 'the hooks that a node registered with node:module'),
   tests: {
     part: 'node:test',
     reason: 'a test that the simulated code declared with node:test was not run',
@@ -76,11 +74,7 @@ const ESCAPES: Readonly<Record<PlainEscape, Limit>> = {
       'tsconfig.json has no `target`, so a class field without a value was left out, as by `tsc` 5, whereas Node.js defines it',
     remedy: 'set `target` or `useDefineForClassFields`',
   },
-  user: {
-    part: 'user',
-    reason: 'a node changed its user or group, which has no effect in the simulator',
-    remedy: 'to test its permissions, use the host `lockstep`',
-  },
+  user: ignored('user', 'that a node changed its user or group'),
   'time zone': {
     part: 'time zone',
     reason:
@@ -105,12 +99,7 @@ function limitOf(escape: Escape): Limit {
   if (Object.hasOwn(ESCAPES, escape)) return ESCAPES[escape as PlainEscape];
 
   const part = escape.slice(escape.indexOf(' ') + 1);
-  if (escape.startsWith('flag '))
-    return {
-      part,
-      reason: `the simulator ignored the Node.js flag ${part}`,
-      remedy: 'if the program depends on it, use the host `lockstep`',
-    };
+  if (escape.startsWith('flag ')) return ignored(part, `the Node.js flag ${part}`);
   return escape.startsWith('patch ')
     ? {
         part,

@@ -77,7 +77,7 @@ describe("a system's top level changes no real file", () => {
     const before = readdirSync(folder);
 
     expect(await faultline('validate', 'plan.yaml')).toMatchObject({ exitCode: 0 });
-    expect(await run()).toEqual(ended(0, /^VALID[^]*trace that the code asked for was not written/m));
+    expect(await run()).toEqual(ended(0, /^VALID[^]*ignored a request to write a report/m));
     expect(readdirSync(folder).filter((name) => name !== 'results')).toEqual(before);
   });
 

@@ -1,5 +1,5 @@
 /** Finds the built-in servers of a service, such as its database, that got no request during the workload. Their faults tested nothing. */
-import { caveatEntry } from '../../../../checkers/caveats.ts';
+import { caveatEntry, describeIdleServer } from '../../../../checkers/caveats.ts';
 import type { NodeId } from '../../../../systems/contract.ts';
 import { isProgram } from '../../../../systems/program.ts';
 import type { Host } from '../../../hosts/host.ts';
@@ -41,7 +41,7 @@ export async function watchServers(
           part: `requests to ${node}`,
           stance: 'unchecked',
           cause: 'idle-server',
-          reason: `${node} got no request from any node during the workload`,
+          reason: describeIdleServer(node),
           remedy: 'configure the service to use it, or set `require.comparisons: false` if it need not',
         }),
       );

@@ -171,7 +171,10 @@ test.each([
     "(await import('node:perf_hooks')).createSlidingWindowHistogram({ chunks: 2, chunkDuration: 9 });",
     ended(254, /chunkDuration/),
   ],
-  ["(await import('node:module')).register('./hooks.mjs');", ended(0, /! the hooks that/)],
+  [
+    "(await import('node:module')).register('./hooks.mjs');",
+    ended(0, /! the simulator ignored the hooks that/),
+  ],
   ["(await import('node:repl')).start();", ended(254, /start\(\) of node:repl/)],
   ['process._debugEnd();', ended(254, /of node:process/)],
   ["new (await import('node:tls')).TLSSocket(new (await import('node:stream')).PassThrough());", QUIET],
