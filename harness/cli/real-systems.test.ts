@@ -134,10 +134,10 @@ for (const system of programs)
     });
 
     if (system.nodes.max > 1)
-      test('passes with `to: followers`, unless its client chooses the nodes', async () => {
+      test('passes with `to: followers`, unless it has none or its client chooses the nodes', async () => {
         const reads = system.operations.includes('read') ? 'read' : 'dequeue';
         const plan = firstAccepted(plansFor(system, {}, { [reads]: { to: 'followers' } }));
-        expect(plan === undefined).toBe(system.delivery === undefined);
+        expect(plan === undefined).toBe(system.delivery === undefined || system.name === 'galera');
         if (plan === undefined) return;
 
         const { exitCode, output } = await run(plan);

@@ -43,6 +43,8 @@ const galeraServer: Server = {
   roles: ['synced', 'donor', 'joining', 'apart'],
   delivery: ['route'],
   leaderRole: 'synced',
+  whyUnserving: (role) =>
+    role === 'followers' && 'every node of Galera accepts writes, so none is a follower',
   nodes: { default: 3, min: 1, max: 9 },
   storesAddresses: true,
   bugs: {},
