@@ -4,10 +4,12 @@
  * @module-tag deep
  */
 import { chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa, execaSync } from 'execa';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { findExecutable } from '../../platform/os/executables.ts';
 import { temporaryFolder } from '../../testing/temporary-folder.ts';
 import { lockstepAvailability } from '../hosts/programs/lockstep/support.ts';
 
@@ -15,6 +17,8 @@ const { available } = await lockstepAvailability();
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const parent = temporaryFolder('full-disks');
 const UNSHARE = [...(process.getuid?.() === 0 ? [] : ['-r']), '-m'];
+/** Go's cache would move with `XDG_CACHE_HOME`, and filling it takes minutes. */
+const { GOCACHE = join(homedir(), '.cache/go-build') } = process.env;
 const canMount = execaSync('unshare', [...UNSHARE, 'true'], { reject: false }).exitCode === 0;
 
 /** It loses every write from the `LOSES`th on, and logs `NOISE` characters for each. */
@@ -60,7 +64,7 @@ async function runWithDisk(
   const { exitCode, all } = await execa(
     'unshare',
     [...UNSHARE, 'sh', '-c', script, size, process.execPath, join(root, 'dist/harness/cli/main.js'), ...run],
-    { cwd, all: true, reject: false, env: { NO_COLOR: '1', XDG_CACHE_HOME: join(cwd, cache) } },
+    { cwd, all: true, reject: false, env: { NO_COLOR: '1', XDG_CACHE_HOME: join(cwd, cache), GOCACHE } },
   );
   const raw = /stays in (\S+) for a day/.exec(all)?.[1] ?? '';
   return { exitCode, all, raw, cwd, stored: readFileSync(join(cwd, 'stored'), 'utf8') };
@@ -103,6 +107,24 @@ describe.runIf(canMount)('a full disk', () => {
     expect(exitCode, all).toBe(1);
     expect(readFileSync(join(raw, 'output.log'), 'utf8')).toContain('broken');
   });
+
+  test.runIf(available && findExecutable('go', process.env['PATH'] ?? ''))(
+    'for the results costs `go-test` neither its verdict nor its output',
+    async () => {
+      const module = mkdtempSync(join(parent, 'module-'));
+      writeFileSync(join(module, 'go.mod'), 'module loud\n\ngo 1.22\n');
+      writeFileSync(
+        join(module, 'loud_test.go'),
+        'package loud\nimport "testing"\nfunc TestLoud(t *testing.T) { t.Error("broken"); t.Logf("%90000d", 1) }',
+      );
+      const command = ['go-test', '--seeds=1', '--jobs=1'];
+      const { exitCode, all } = await runWithDisk('32k', {}, { command, last: [module] });
+
+      expect(all).toMatch(/TestLoud failed[^]*no space left/);
+      expect(exitCode, all).toBe(1);
+      expect(readFileSync(/output: (\S+)/.exec(all)![1]!, 'utf8')).toContain('broken');
+    },
+  );
 
   test('for a large log costs only that log, and a run that passes is then not green', async () => {
     const { exitCode, all, raw, stored } = await runWithDisk('2m', { NOISE: '12000' });

@@ -25,15 +25,13 @@ export class KeptFailures {
     this.#build = build;
   }
 
-  outputFile(testCase: TestCase): string {
-    return `${this.#basePath(testCase)}.log`;
-  }
-
-  save(run: TestRun): void {
+  /** Returns the file of the output. */
+  save(run: TestRun): string {
     const stem = this.#basePath(run);
+    const output = `${stem}.log`;
     makeFolder(join(this.#folder, run.test));
-    storeFile(this.outputFile(run), run.output);
-    if (run.findings.length === 0) return;
+    storeFile(output, run.output);
+    if (run.findings.length === 0) return output;
     const record = {
       build: this.#build,
       pattern: failureMessagePattern(run),
@@ -45,6 +43,7 @@ export class KeptFailures {
       makeFolder(`${stem}-files`);
       storeFile(join(`${stem}-files`, posix.basename(path)), content);
     }
+    return output;
   }
 
   /** Returns undefined unless the same test and seed failed with different code. */

@@ -10,6 +10,7 @@ import { openPackage } from './go-package.ts';
 import { KeptFailures, type Recurrence } from './kept-failures.ts';
 import { openEngine, type OpenedGoEngine } from './open-engine.ts';
 import { GoTestError } from './toolchain.ts';
+import { OUTPUT_FILE } from '../../../tracer/index.ts';
 import { unlessDiskFull } from '../../store/storage-error.ts';
 
 export interface GoTestDetails {
@@ -67,12 +68,15 @@ export async function openGoTests(
             recurrence: keptFailures.recurrence(run),
             ...(keepsOutput && { output: run.output }),
           };
-          if (isKept(run)) unlessDiskFull(() => keptFailures.save(run));
+          // If the disk is full, the seed's raw folder still has the output.
+          const output = isKept(run)
+            ? (unlessDiskFull(() => keptFailures.save(run)) ?? (run.folder && join(run.folder, OUTPUT_FILE)))
+            : undefined;
           return {
             details,
             ...(run.folder !== undefined && { folder: run.folder }),
             ...(engine.holds && { holdNotes: engine.holds.notes.drain() }),
-            ...(isKept(run) && { output: keptFailures.outputFile(run) }),
+            ...(output !== undefined && { output }),
           };
         }),
       close,
