@@ -2,7 +2,7 @@
 import { CONSENSUS_RULES } from '../../../checkers/invariants/consensus/rules.ts';
 import { faults } from '../../../nemesis/index.ts';
 import { workloads } from '../../../workloads/index.ts';
-import { HOST_NAMES, hosts } from '../../hosts/registry.ts';
+import { HOST_NAMES, hosts, isSimulator } from '../../hosts/registry.ts';
 import { listItems, type ListItem } from '../../plan/catalogue/listed-items.ts';
 
 const code = (...names: readonly string[]): string => names.map((name) => `\`${name}\``).join(', ');
@@ -30,7 +30,7 @@ function faultsByHost(): string[][] {
     code(name),
     ...HOST_NAMES.map((host) => {
       if (!hosts[host].faults.includes(name))
-        return (host === 'sim' ? SIMULATED_FOR[name] : undefined) ?? '–';
+        return (isSimulator(host) ? SIMULATED_FOR[name] : undefined) ?? '–';
       return name === 'partition' ? hosts[host].cutModes.join(', ') : 'yes';
     }),
   ]);
