@@ -17,18 +17,41 @@ export type AlgorithmResult =
       readonly witness: readonly number[];
       readonly rowLinearization?: RowLinearization | undefined;
     }
-  /** `suspects`: ids of a few operations that are probably enough to show the violation. */
-  | { readonly kind: 'invalid'; readonly suspects?: readonly number[]; readonly refutation?: Refutation }
+  | ({ readonly kind: 'invalid' } & Refutation)
   /** The algorithm does not apply or could not decide, so another algorithm must be tried. */
   | UndecidedResult;
 
-/** Why a search has found the result of the operation `observer` impossible, if it took only a part of the object. The proof starts from this. */
+/** What a search knows about the violation that it has found. The reducers start from this. */
 export interface Refutation {
+  /** Ids of a few operations that are probably enough to show it. A search that has tried every order has none. */
+  readonly suspects?: readonly number[];
+  /** Absent if the suspects merely have no order. */
+  readonly reason?: SearchReason | undefined;
+}
+
+export type SearchReason =
+  /** No operation is left to supply a state that a suspect needs (`jit/supply.ts`). */
+  | { readonly is: 'no supplier' }
+  /** The suspects have no order after the first of them, whatever came before it (`shared/window.ts`). */
+  | { readonly is: 'window' }
+  | ImpossibleResult;
+
+export interface ImpossibleResult {
+  readonly is: 'impossible result';
+  /** The id of the operation that got it. */
   readonly observer: number;
-  /** Names the projection (`models/reasoning.ts`) in which the result is impossible. */
-  readonly part: string;
+  /** Names the projection (`models/reasoning.ts`) in which it is impossible, if the search took only a part of the object. */
+  readonly part?: string;
   /** A history that is invalid in that projection, if the search has one. */
   readonly operations?: readonly Operation[];
+  readonly bound?: BrokenBound;
+}
+
+/** After `anchor` and `updates`, `observer` cannot get its result. */
+export interface BrokenBound<I = unknown, O = unknown> {
+  readonly anchor: Operation<I, O>;
+  readonly updates: readonly Operation<I, O>[];
+  readonly observer: Operation<I, O>;
 }
 
 /**
@@ -97,8 +120,8 @@ export interface Progress {
   readonly isInvalidUpToSuspects?: boolean;
   /** True if the result's only suspect cannot be explained, and was running at the end of the explained prefix. */
   readonly isLocated?: boolean;
-  /** Ids of a few operations that prove that the next completion cannot be linearized, if such a proof is known. */
-  readonly suspects?: readonly number[];
+  /** Proves that the next completion cannot be linearized, if such a proof is known. */
+  readonly refutation?: Refutation;
   /** Operation ids, in linearization order, of the history prefix that is known to be linearizable. */
   readonly longestLinearization: readonly number[];
   /** Maps the id of an operation of unknown outcome to how often that operation or an equivalent one was tried. */

@@ -1,5 +1,11 @@
 /** Checks one partition, verifies the witness of a valid one, and explains an invalid or undecided one. */
-import { NO_PROGRESS, type AlgorithmResult, type Progress, type HistoryOrUndecided } from './algorithm.ts';
+import {
+  NO_PROGRESS,
+  type AlgorithmResult,
+  type Progress,
+  type Refutation,
+  type HistoryOrUndecided,
+} from './algorithm.ts';
 import { Budget, OutOfBudget, withCurrentBudget } from './budget.ts';
 import { algorithmsForSubhistory, chooseAlgorithms } from './choose.ts';
 import { costliestOperations } from './costly.ts';
@@ -156,7 +162,7 @@ function whyInvalid<S, I, O>(
   model: Model<S, I, O>,
   operations: Operations<I, O>,
   decision: FirstToDecide<S, I, O>,
-  { suspects = [], refutation }: Extract<AlgorithmResult, { kind: 'invalid' }>,
+  refutation: Refutation,
   options: CheckOptions,
   budget: Budget,
   verdictWork: number,
@@ -170,20 +176,15 @@ function whyInvalid<S, I, O>(
       prefix: readonly Operation<I, O>[],
       allowed: Budget,
     ): AlgorithmResult => new FirstToDecide(choices, from, { operations: prefix }, allowed).run();
-    const violation = firstViolation(model, operations, progress, suspects, decide, budget);
-    const found = {
-      ...violation,
-      lacksSupplier: decision.chosenAlgorithm.name === 'jit' && violation.suspects.length > 0,
-      refutation: refutation?.observer === violation.blockedOperation.id ? refutation : undefined,
-    };
+    const found = firstViolation(model, operations, progress, refutation, decide, budget);
     const explain = (allowed: Budget): Counterexample =>
       withCurrentBudget(allowed, () =>
         buildCounterexample({ model, history: operations, found, budget: allowed, verdictWork }),
       );
     return {
       verdict: 'invalid',
-      longest: violation.longestLinearization,
-      blocked: violation.blockedOperation.id,
+      longest: found.longestLinearization,
+      blocked: found.blockedOperation.id,
       ...(options.counterexample &&
         (options.earliestOnly ? { explain } : { counterexample: explain(budget) })),
     };

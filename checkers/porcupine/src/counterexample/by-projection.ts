@@ -4,7 +4,7 @@ import { projectionsFor } from '../models/reasoning.ts';
 import { isPartInvalid, suspectsFor } from '../shared/suspects.ts';
 import type { Draft } from './confirm.ts';
 import { tailDraft } from './in-tail.ts';
-import { historyPrefix, type InvalidPrefix, type Task } from './prefix.ts';
+import { historyPrefix, impossibleResultOf, type InvalidPrefix, type Task } from './prefix.ts';
 import { brokenBoundDraft, SHORT_HISTORY } from './by-bound.ts';
 import { minimalDraft } from './minimal.ts';
 import { relevantPrefix } from './relevant.ts';
@@ -22,25 +22,26 @@ export function* projectionDrafts<I, O>({
   budget,
   verdictWork,
 }: Task<I, O>): Generator<Draft<I, O>> {
-  const { blockedOperation, longestLinearization, refutation } = found;
+  const { blockedOperation, longestLinearization } = found;
+  const known = impossibleResultOf(found);
   if (longestLinearization.length <= SHORT_HISTORY) return;
-  const violation = { blockedOperation, longestLinearization, suspects: [] };
-  const isFound = ({ part }: { part: string }): number => Number(part === refutation?.part);
+  const violation = { blockedOperation, longestLinearization };
+  const isFound = ({ part }: { part: string }): number => Number(part === known?.part);
 
   for (const { model, part, refute, hasInitialState } of projectionsFor(whole, blockedOperation).toSorted(
     (a, b) => isFound(b) - isFound(a),
   )) {
     let draft: Draft<I, O> | undefined;
     if (refute) {
-      const known = isFound({ part }) ? (refutation!.operations as Operation<I, O>[] | undefined) : undefined;
-      const operations = known ?? refute(history, budget);
+      const given = isFound({ part }) ? (known!.operations as Operation<I, O>[] | undefined) : undefined;
+      const operations = given ?? refute(history, budget);
       draft = operations && { model, operations, needed: new Set(operations), minimal: false, extraWork: 0 };
     } else if (hasInitialState) {
       const relevant = relevantPrefix(model, history, violation);
       draft = relevant && minimalDraft(model, relevant, budget, verdictWork);
     } else {
       const operations = historyPrefix(model, history, blockedOperation);
-      draft = brokenBoundDraft(model, { ...violation, operations }, budget, verdictWork);
+      draft = brokenBoundDraft(model, { ...found, operations }, budget, verdictWork, part);
     }
     if (draft) yield { ...draft, part };
   }
@@ -54,7 +55,8 @@ export function* suspectedPartDrafts<I, O>({
   budget,
   verdictWork,
 }: Task<I, O>): Generator<Draft<I, O> | undefined> {
-  const { blockedOperation, longestLinearization, refutation } = found;
+  const { blockedOperation, longestLinearization } = found;
+  const known = impossibleResultOf(found);
   if (longestLinearization.length <= SHORT_HISTORY) return;
   const suspects = suspectsFor(whole, history, blockedOperation, () => longestLinearization);
   if (suspects === undefined) return;
@@ -71,7 +73,7 @@ export function* suspectedPartDrafts<I, O>({
     );
     const byId = new Map([...own, blockedOperation].map((one) => [one.id, one]));
     const order = longestLinearization.filter((id) => byId.has(id));
-    return { blockedOperation, longestLinearization: order, suspects: [], operations: [...byId.values()] };
+    return { blockedOperation, longestLinearization: order, operations: [...byId.values()] };
   };
   const prove = (model: Model<unknown, I, O>, violation: InvalidPrefix<I, O>): Draft<I, O> | undefined => {
     const candidates = new Set(violation.longestLinearization.slice(-LATEST_UPDATES));
@@ -106,7 +108,7 @@ export function* suspectedPartDrafts<I, O>({
 
   for (const { model, part } of hinted) {
     const own = violationAmong(model, prefix);
-    if (part !== refutation?.part && !isPartInvalid(model, own.operations, budget)) continue;
+    if (part !== known?.part && !isPartInvalid(model, own.operations, budget)) continue;
     const proof = prove(model, own) ?? tailDraft(model, own.operations, own, budget);
     yield proof && { ...proof, part };
   }

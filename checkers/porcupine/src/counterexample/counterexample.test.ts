@@ -1,5 +1,6 @@
 /** Tests the search for a minimal counterexample: its fallback if the budget runs out, and its treatment of a failed cas. */
 import { expect, test, vi } from 'vitest';
+import type { SearchReason } from '../algorithm.ts';
 import { Budget, OutOfBudget } from '../budget.ts';
 import { checkOperations } from '../check.ts';
 import { ILLEGAL, type Model, type Operation } from '../model.ts';
@@ -67,6 +68,29 @@ test('if no search finishes, the counterexample keeps all operations and claims 
     minimal: false,
     confirmed: false,
   });
+});
+
+test('a proof starts from the bound that the search has found, and not from a nearer one', () => {
+  // Each increment is read, and the last read returns 0.
+  const history = operations.map((one) =>
+    one.id % 2 === 0 && one.id < 40
+      ? { ...one, input: { f: 'inc' } }
+      : { ...one, output: { value: one.id === 40 ? 0 : (one.id + 1) / 2 } },
+  );
+  const observer = history[40]!;
+  const bound = { anchor: history[37]!, updates: [history[38]!], observer };
+  const idsOfProof = (reason?: SearchReason): readonly number[] =>
+    buildCounterexample({
+      model: modelOf('counter'),
+      history,
+      found: { blockedOperation: observer, longestLinearization: [], reason },
+      budget: new Budget({}),
+      verdictWork: 0,
+    }).operations.map(({ id }) => id);
+
+  expect(idsOfProof()).toEqual([39, 40]);
+  expect(idsOfProof({ is: 'impossible result', observer: 40, bound })).toEqual([37, 40]);
+  expect(idsOfProof({ is: 'impossible result', observer: 39, bound })).toEqual([39, 40]);
 });
 
 test('the mistake of a reducer leads to a longer proof, and leaves the verdict alone', () => {

@@ -134,7 +134,8 @@ class MinimalSearch<S, I, O> {
       this.#remainingWork -= operations.length;
       if (this.#remainingWork < 0) throw new OutOfBudget('timeout', 'too many checks');
       // With few values, nearly every operation is relevant to every other, and the searches below would not finish.
-      if (this.#violation.lacksSupplier) {
+      const { reason } = this.#violation;
+      if (reason?.is === 'no supplier' || reason?.is === 'window') {
         const compiled = (this.#compiled ??= compile(this.#model, operations, budget));
         if (findUnsuppliedState(compiled, (at) => keptIds.has(operations[compiled.positions[at]!]!.id)))
           return undefined;

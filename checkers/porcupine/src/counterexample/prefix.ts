@@ -13,22 +13,17 @@
  * prefix that is found is then invalid from the start of that tail. From the initial state, it is certain to be invalid only with
  * the results that its operations in flight return later.
  */
-import type { AlgorithmResult, Progress, Refutation } from '../algorithm.ts';
+import type { AlgorithmResult, ImpossibleResult, Progress, Refutation } from '../algorithm.ts';
 import { OutOfBudget, type Budget } from '../budget.ts';
 import { isUnknown } from '../jit/compile.ts';
 import type { Model, Operation, Operations } from '../model.ts';
 import { tailAfter, type Tail } from './tail.ts';
 
-export interface FirstViolation<I, O> {
+export interface FirstViolation<I, O> extends Refutation {
   /** The operation whose completion cannot be explained. */
   readonly blockedOperation: Operation<I, O>;
   /** Ids of a linearization of the history up to the previous completion. */
   readonly longestLinearization: readonly number[];
-  /** Ids of operations that are probably enough to show the violation. */
-  readonly suspects: readonly number[];
-  readonly refutation?: Refutation | undefined;
-  /** True if `jit/supply.ts` proved the violation. */
-  readonly lacksSupplier?: boolean;
   /** Set if the violation was located in the tail of a long history. */
   readonly tail?: Tail<unknown, I, O> | undefined;
 }
@@ -59,6 +54,14 @@ const LINEAR_SEARCH_STEPS = 8;
 const BASE_TICKS = 500_000;
 const TICKS_PER_OPERATION = 100;
 
+/** The search may have refuted a later result than that of the blocked operation. */
+export function impossibleResultOf({
+  reason,
+  blockedOperation,
+}: FirstViolation<unknown, unknown>): ImpossibleResult | undefined {
+  return reason?.is === 'impossible result' && reason.observer === blockedOperation.id ? reason : undefined;
+}
+
 /** Returns the operation with an unknown outcome, or an empty array if the operation is read-only. */
 export function makeOutcomeUnknown<S, I, O>(
   model: Model<S, I, O>,
@@ -73,28 +76,28 @@ export function isReadOnly<S, I, O>(model: Model<S, I, O>, { input, output }: Op
 }
 
 /**
- * Finds the first violation in `operations`, which must be invalid. `suspects` probably show the violation, `progress`
+ * Finds the first violation in `operations`, which must be invalid. `refutation` is that of the whole history, `progress`
  * gives the number of completions already explained, and `decide` checks a prefix. Throws `OutOfBudget`.
  */
 export function firstViolation<S, I, O>(
   model: Model<S, I, O>,
   operations: Operations<I, O>,
   progress: Progress,
-  suspects: readonly number[],
+  refutation: Refutation,
   decide: (model: Model<S, I, O>, operations: readonly Operation<I, O>[], budget: Budget) => AlgorithmResult,
   budget: Budget,
 ): FirstViolation<I, O> {
   const { positions: completed, returns } = completionsOf(operations);
   const completion = (at: number): Operation<I, O> => operations.at(completed[at]!)!;
   let { longestLinearization } = progress;
+  let shownBy = refutation;
   // The few completions before it have stopped the searches, and would stop those of their prefixes too.
   const suspect = progress.isLocated
-    ? completed.findLast((at) => operations.at(at)!.id === suspects[0])
+    ? completed.findLast((at) => operations.at(at)!.id === refutation.suspects![0])
     : undefined;
   if (suspect !== undefined)
-    return { blockedOperation: operations.at(suspect)!, longestLinearization, suspects };
+    return { blockedOperation: operations.at(suspect)!, longestLinearization, ...shownBy };
 
-  let shownBy = suspects;
   const isStuckLate = progress.isStuck === true && progress.explainedCount > LONG_HISTORY;
   const cut = isStuckLate ? tailAfter(model, operations, longestLinearization, TAIL_LENGTH) : undefined;
   const tail = cut ?? { head: [], model, operations };
@@ -102,21 +105,21 @@ export function firstViolation<S, I, O>(
     budget.checkLimits();
     const answer = decide(tail.model, historyPrefix(model, tail.operations, completion(last)), allowed);
     if (answer.kind === 'undecided') throw new Error(`a prefix was not decided: ${answer.why}`);
-    if (answer.kind === 'invalid') shownBy = answer.suspects ?? [];
+    if (answer.kind === 'invalid') shownBy = answer;
     else longestLinearization = [...tail.head, ...answer.witness];
     return answer.kind === 'valid';
   };
   // Invariant: the prefix up to completed[low - 1] is valid, and the prefix up to completed[high] is invalid.
   let low = Math.min(progress.explainedCount, completed.length - 1);
   let high = completed.length - 1;
-  let located: { readonly suspects: readonly number[]; readonly at: number } | undefined;
+  let located: { readonly by: Refutation; readonly at: number } | undefined;
   const shown = (): number => {
-    if (located?.suspects !== shownBy) {
-      const ids = new Set(shownBy);
+    if (located?.by !== shownBy) {
+      const ids = new Set(shownBy.suspects);
       let at = ids.size === 0 ? -1 : completed.length - 1;
       while (at >= 0 && !ids.has(completion(at).id)) at--;
       while (at >= 0 && returns[completed[at + 1]!] === returns[completed[at]!]) at++;
-      located = { suspects: shownBy, at };
+      located = { by: shownBy, at };
     }
     return located.at;
   };
@@ -133,9 +136,9 @@ export function firstViolation<S, I, O>(
     }
   };
   if (progress.isInvalidUpToSuspects) high = Math.max(low, shown());
-  if (progress.isMaximal && progress.suspects) {
+  if (progress.isMaximal && progress.refutation) {
     high = low;
-    shownBy = progress.suspects;
+    shownBy = progress.refutation;
   } else if (progress.isMaximal && low < high) narrow(low);
   // Start at the likely position: the last return among the operations reported as showing the violation, or just after
   // the prefix known to be linearizable.
@@ -159,12 +162,7 @@ export function firstViolation<S, I, O>(
     }
   }
   while (low < high) narrow((low + high) >> 1);
-  return {
-    blockedOperation: completion(high),
-    longestLinearization,
-    suspects: shownBy,
-    tail: cut,
-  };
+  return { ...shownBy, blockedOperation: completion(high), longestLinearization, tail: cut };
 }
 
 /** Returns the positions of the operations that completed, in that order, and the return time at each position. */

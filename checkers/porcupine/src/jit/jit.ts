@@ -86,7 +86,7 @@ export class JitAlgorithm<S, I, O> implements Algorithm, ResumableAlgorithm {
     const proof = this.#search ? undefined : findUnsuppliedState(problem);
     if (proof) {
       this.#proof = Int32Array.from(proof, (operation) => problem.positions[operation]!);
-      return { kind: 'invalid', suspects: idsOf(problem, this.#proof) };
+      return { kind: 'invalid', suspects: idsOf(problem, this.#proof), reason: { is: 'no supplier' } };
     }
 
     this.#search ??= new Search(problem, this.#budget);
@@ -134,7 +134,7 @@ export class JitAlgorithm<S, I, O> implements Algorithm, ResumableAlgorithm {
       explainedCount: prefix.events.length - prefix.positions.length,
       longestLinearization: idsOf(prefix, positionsOf(prefix, search.choices)),
       isMaximal: true,
-      suspects: idsOf(prefix, proof),
+      refutation: { suspects: idsOf(prefix, proof), reason: { is: 'no supplier' } },
     };
   }
 

@@ -3,7 +3,13 @@
  * window (`window.ts`), this starts at an anchor, and its only verdict is `invalid`. But it needs no search, so the number
  * of operations of unknown outcome hardly matters, and it yields a short proof.
  */
-import { NO_PROGRESS, type AlgorithmResult, type Progress, type ResumableAlgorithm } from '../algorithm.ts';
+import {
+  NO_PROGRESS,
+  type AlgorithmResult,
+  type BrokenBound,
+  type Progress,
+  type ResumableAlgorithm,
+} from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
 import { makeOutcomeUnknown } from '../counterexample/prefix.ts';
 import { countBelow } from '../distinct/ascending.ts';
@@ -14,13 +20,6 @@ import { isAnchor, stateAfterAnchor, WindowCutter } from './window.ts';
 
 /** Which anchors are tried, counted back from the observer. The nearest may have overlapped the update that matters. */
 const ANCHOR_DISTANCES = [1, 2, 4, 8];
-
-/** After `anchor` and `updates`, `observer` cannot get its result. */
-interface BrokenBound<I, O> {
-  readonly anchor: Operation<I, O>;
-  readonly updates: readonly Operation<I, O>[];
-  readonly observer: Operation<I, O>;
-}
 
 /** The model must have bounds. */
 export class BoundsSearch<S, I, O> implements ResumableAlgorithm {
@@ -59,8 +58,10 @@ export class BoundsSearch<S, I, O> implements ResumableAlgorithm {
       const observer = this.#observers[this.#position++];
       if (observer === undefined) return { kind: 'undecided', why: 'every result is within its bounds' };
 
-      const broken = this.findBrokenBound(observer);
-      if (broken) return { kind: 'invalid', suspects: [broken.anchor.id, observer.id] };
+      const bound = this.findBrokenBound(observer);
+      if (bound === undefined) continue;
+      const reason = { is: 'impossible result', observer: observer.id, bound } as const;
+      return { kind: 'invalid', suspects: [bound.anchor.id, observer.id], reason };
     }
     return undefined;
   }
@@ -77,41 +78,43 @@ export class BoundsSearch<S, I, O> implements ResumableAlgorithm {
     const earlierCount = countBelow(this.#anchorReturns, observer.call);
     for (const distance of ANCHOR_DISTANCES.filter((one) => one <= earlierCount)) {
       const anchor = this.#anchors[earlierCount - distance]!;
-      const updates = this.#cutter.updatesBetween(anchor, observer);
-      if (!this.#mayObserve(anchor, updates, observer)) return { anchor, updates, observer };
+      const bound = { anchor, updates: this.#cutter.updatesBetween(anchor, observer), observer };
+      if (isBroken(this.#model, bound, this.#budget)) return bound;
     }
     return undefined;
   }
+}
 
-  /** Makes as many updates optional as possible, and returns the rest. */
-  neededUpdates({ anchor, updates: all, observer }: BrokenBound<I, O>): readonly Operation<I, O>[] {
-    const optional = all.filter(isUnknown);
-    let needed = all.filter((update) => !isUnknown(update));
+function isBroken<S, I, O>(
+  model: Model<S, I, O>,
+  { anchor, updates, observer }: BrokenBound<I, O>,
+  budget: Budget,
+): boolean {
+  budget.spend(1 + updates.length);
+  return !reasoningOf(model).mayObserve!(stateAfterAnchor(model, anchor), updates, observer);
+}
 
-    for (let size = needed.length; size >= 1; size >>= 1) {
-      for (let end = needed.length; end > 0; end -= size) {
-        const rest = [...needed];
-        const start = Math.max(0, end - size);
-        const weakened = rest
-          .splice(start, end - start)
-          .flatMap((one) => makeOutcomeUnknown(this.#model, one));
-        if (this.#mayObserve(anchor, [...optional, ...weakened, ...rest], observer)) continue;
+/** Makes as many updates optional as possible, and returns the rest. */
+export function neededUpdates<S, I, O>(
+  model: Model<S, I, O>,
+  bound: BrokenBound<I, O>,
+  budget: Budget,
+): readonly Operation<I, O>[] {
+  const optional = bound.updates.filter(isUnknown);
+  let needed = bound.updates.filter((update) => !isUnknown(update));
 
-        for (const update of weakened) optional.push(update);
-        needed = rest;
-      }
+  for (let size = needed.length; size >= 1; size >>= 1) {
+    for (let end = needed.length; end > 0; end -= size) {
+      const rest = [...needed];
+      const start = Math.max(0, end - size);
+      const weakened = rest.splice(start, end - start).flatMap((one) => makeOutcomeUnknown(model, one));
+      if (!isBroken(model, { ...bound, updates: [...optional, ...weakened, ...rest] }, budget)) continue;
+
+      for (const update of weakened) optional.push(update);
+      needed = rest;
     }
-    return needed;
   }
-
-  #mayObserve(
-    anchor: Operation<I, O>,
-    updates: readonly Operation<I, O>[],
-    observer: Operation<I, O>,
-  ): boolean {
-    this.#budget.spend(1 + updates.length);
-    return reasoningOf(this.#model).mayObserve!(stateAfterAnchor(this.#model, anchor), updates, observer);
-  }
+  return needed;
 }
 
 /** Returns a time after which enough anchors were called to try `observer`. `operations` should be about in the order of time. */

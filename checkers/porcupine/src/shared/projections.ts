@@ -8,7 +8,7 @@ import {
   NO_PROGRESS,
   type AlgorithmResult,
   type Progress,
-  type Refutation,
+  type ImpossibleResult,
   type ResumableAlgorithm,
 } from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
@@ -32,10 +32,12 @@ interface Stretch<I, O> {
   readonly observer: Operation<I, O>;
 }
 
-const invalidBy = (refutation: Refutation): AlgorithmResult => ({
+type Found = Pick<ImpossibleResult, 'part' | 'operations' | 'bound'>;
+
+const invalidBy = ({ id }: Operation, found: Found): AlgorithmResult => ({
   kind: 'invalid',
-  suspects: [refutation.observer],
-  refutation,
+  suspects: [id],
+  reason: { is: 'impossible result', observer: id, ...found },
 });
 
 export class ProjectionSearch<S, I, O> implements ResumableAlgorithm {
@@ -73,7 +75,7 @@ export class ProjectionSearch<S, I, O> implements ResumableAlgorithm {
     if (first === undefined || isUnknown(first)) return { kind: 'undecided', why: 'no completion is left' };
 
     const inPart = this.#round === 0 ? this.#refuteInSuspectedPart(first) : undefined;
-    if (inPart) return invalidBy(inPart);
+    if (inPart) return invalidBy(first, inPart);
 
     // Without a charge for the round itself, an operation that has no projection would take every turn.
     this.#budget.spend(FIRST_LENGTH * GROWTH ** this.#round);
@@ -82,24 +84,24 @@ export class ProjectionSearch<S, I, O> implements ResumableAlgorithm {
         ? [first]
         : this.#operations.slice(place).filter((one) => one.call <= first.return && !isUnknown(one));
     for (const observer of observers) {
-      const refutation = this.#refute(observer, this.#round === (observer === first ? 0 : 1));
-      if (refutation) return invalidBy(refutation);
+      const found = this.#refute(observer, this.#round === (observer === first ? 0 : 1));
+      if (found) return invalidBy(observer, found);
     }
     return undefined;
   }
 
-  #refuteInSuspectedPart(observer: Operation<I, O>): Refutation | undefined {
+  #refuteInSuspectedPart(observer: Operation<I, O>): Found | undefined {
     const suspects = suspectsFor(this.#model, this.#operations, observer, this.#longestLinearization);
     if (suspects === undefined) return undefined;
     this.#budget.spend(suspects.prefix.length);
     const found = suspects.parts.find(
       ({ model }) => model.effect && isPartInvalid(model, suspects.prefix, this.#budget),
     );
-    return found && { observer: observer.id, part: found.part };
+    return found && { part: found.part };
   }
 
   /** Finds a projection that shows the result of `observer` to be impossible. `isNew` is true if no earlier round has tried that operation. */
-  #refute(observer: Operation<I, O>, isNew: boolean): Refutation | undefined {
+  #refute(observer: Operation<I, O>, isNew: boolean): Found | undefined {
     const scale = GROWTH ** this.#round;
     const all = projectionsFor(this.#model, observer);
     const windowed = all.filter(({ refute }) => refute === undefined);
@@ -107,10 +109,10 @@ export class ProjectionSearch<S, I, O> implements ResumableAlgorithm {
       const since = this.#operations[this.#place - length]?.return ?? -Infinity;
       const recent = this.#operations.filter((one) => one.return >= since && one.call <= observer.return);
       this.#budget.spend(this.#operations.length >> 5);
-      const found = windowed.find(({ model }) =>
-        this.#isInvalid(model, { recent, since, observer }, FIRST_WORK * scale),
-      );
-      if (found) return { observer: observer.id, part: found.part };
+      for (const { model, part } of windowed) {
+        const found = this.#refuteIn(model, { recent, since, observer }, FIRST_WORK * scale);
+        if (found) return { ...found, part };
+      }
     }
 
     // `refute` reads the whole history, so it runs only if the windows found nothing, and only once for each operation.
@@ -118,7 +120,7 @@ export class ProjectionSearch<S, I, O> implements ResumableAlgorithm {
     this.#budget.spend(this.#operations.length);
     for (const { part, refute } of all) {
       const operations = refute?.(this.#operations, this.#budget);
-      if (operations) return { observer: observer.id, part, operations };
+      if (operations) return { part, operations };
     }
     return undefined;
   }
@@ -127,22 +129,23 @@ export class ProjectionSearch<S, I, O> implements ResumableAlgorithm {
     return NO_PROGRESS;
   }
 
-  /** Returns false if `work` is not enough to tell, or if none of the operations fixes the state. */
-  #isInvalid(model: Model<unknown, I, O>, { recent, since, observer }: Stretch<I, O>, work: number): boolean {
+  /** Returns undefined if `work` is not enough to tell, or if none of the operations fixes the state. */
+  #refuteIn(
+    model: Model<unknown, I, O>,
+    { recent, since, observer }: Stretch<I, O>,
+    work: number,
+  ): Found | undefined {
     const budget = this.#budget;
     budget.spend(recent.length);
-    if (
+    const bound =
       reasoningOf(model).mayObserve &&
-      new BoundsSearch(model, recent, budget, undefined, since).findBrokenBound(observer)
-    )
-      return true;
+      new BoundsSearch(model, recent, budget, undefined, since).findBrokenBound(observer);
+    if (bound) return { bound };
 
     const cutter = new WindowCutter(model, recent, since);
     const anchor = cutter.anchors.find((one) => one.return < observer.call);
     const window = anchor && cutter.cut(anchor, observer.return, true);
-    return (
-      window !== undefined &&
-      new JitAlgorithm(window.model, window, budget, undefined).resume(work)?.kind === 'invalid'
-    );
+    const answer = window && new JitAlgorithm(window.model, window, budget, undefined).resume(work);
+    return answer?.kind === 'invalid' ? {} : undefined;
   }
 }

@@ -141,7 +141,7 @@ export class WindowSearch<S, I, O> implements ResumableAlgorithm {
         suspects = window.operations.filter((operation) => !isUnknown(operation)).map(({ id }) => id);
       } else low = middle + 1;
     }
-    return { kind: 'invalid', suspects };
+    return { kind: 'invalid', suspects, reason: { is: 'window' } };
   }
 
   /** Returns false if `work` is not enough to tell. */

@@ -78,12 +78,12 @@ class ZonesAlgorithm<S, I, O> implements Algorithm {
       if (!pendingEffectsAreUnchanged(this.#model, history, lastReturnTime)) return NO_PROGRESS;
       const isCertain =
         violation !== undefined && pendingEffectsAreUnchanged(this.#model, history, nextReturnTime);
-      const suspects = isCertain && { suspects: idsOf(history, new Set(violation.suspects)) };
+      const proof = isCertain && { refutation: { suspects: idsOf(history, new Set(violation.suspects)) } };
       return {
         explainedCount: completions,
         isMaximal,
         longestLinearization: idsOf(history, order),
-        ...suspects,
+        ...proof,
       };
     };
     return {
