@@ -2,6 +2,7 @@
  * Reads which operations prove an invalid result. The explanation, the report, the inspector, `debug` and `why` are given these, and
  * do not search for the violation again.
  */
+import { listAt } from '../history/json.ts';
 import type { BreachDetails, RuleViolation } from './breaches.ts';
 import { traitsOfCheck } from './catalogue.ts';
 import type { DetailsByChecker, ObjectDetailsByChecker } from './details.ts';
@@ -31,12 +32,16 @@ export interface ProofOperations {
   readonly involved: readonly number[];
   /** Further operations that an explanation may cite, such as the write that a stale read has seen. */
   readonly related: readonly number[];
+  /** The invocation of the write that is lost, if the proof may also have one that survived. */
+  readonly lost?: number;
   /** Set if the result has no stored proof, so the operations come from its wording. */
   readonly isFromWording?: true;
 }
 
 type Index = number | null | undefined;
-type Draft = { readonly [Member in 'failing' | 'involved' | 'related']?: readonly Index[] };
+type Draft = { readonly [Member in 'failing' | 'involved' | 'related']?: readonly Index[] } & {
+  readonly lost?: Index;
+};
 
 /**
  * Details as an old or edited `verdict.json` may have them: any part can be absent, and a list may be none. The type makes a
@@ -70,13 +75,14 @@ export function proofsOf(check: Check): readonly ProofOperations[] {
 export const operationsOfProof = (check: Check): ProofOperations => proofsOf(check)[0] ?? completed({});
 
 /** A stored verdict is untrusted, and its indices appear in commands. */
-function completed({ failing = [], involved = [], related = [] }: Draft): ProofOperations {
+function completed({ failing = [], involved = [], related = [], lost }: Draft): ProofOperations {
   const distinct = (indices: readonly Index[]): number[] =>
     [...new Set(indices)].filter(Number.isSafeInteger) as number[];
   return {
     failing: distinct(failing),
     involved: distinct([...failing, ...involved]),
     related: distinct(related),
+    ...(Number.isSafeInteger(lost) && { lost: lost! }),
   };
 }
 
@@ -88,7 +94,11 @@ const worst = <Details>(check: Check): Stored<Details> =>
   stored<ObjectsDetails>(check)?.objects?.[0]?.details as Stored<Details>;
 const endingInFailure = (involved: readonly Index[]): Draft => ({ failing: involved.slice(-1), involved });
 
-/** If a reader finds no operation, the wording of the result may name some. Forms without a reader have none. */
+/**
+ * Says, for each form of proof, where a result's details list its operations. If that gives none, `proofsOf` takes those that the
+ * result mentions, as in "op 12", so `() => []` means "always those". `undefined` marks a proof that is not made of
+ * operations, such as a line of a log.
+ */
 const READERS: { readonly [Form in ProofForm]: ((check: Check) => readonly Draft[]) | undefined } = {
   breaches(check) {
     const { breaches } = worst<BreachDetails>(check) ?? stored<BreachDetails>(check) ?? {};
@@ -104,7 +114,9 @@ const READERS: { readonly [Form in ProofForm]: ((check: Check) => readonly Draft
   'wrong token': proofsOfKeys,
   conflict(check) {
     const { conflict, blocked } = stored<DetailsByChecker['sequential']>(check) ?? {};
-    return [endingInFailure(list(conflict?.[0] ? conflict : blocked).map((one) => one?.invoke))];
+    const involved = list(conflict?.[0] ? conflict : blocked).map((one) => one?.invoke);
+    const related = list(conflict).flatMap((one) => [one?.after, one?.writer]);
+    return [{ ...endingInFailure(involved), related }];
   },
   sessions: (check) => list(stored<SessionDetails>(check)?.proofs).map(proofOfTable),
   dependencies(check) {
@@ -200,8 +212,12 @@ const READERS: { readonly [Form in ProofForm]: ((check: Check) => readonly Draft
 function proofsOfKeys(check: Check): readonly Draft[] {
   return list(stored<LinearizableDetails>(check)?.keys).flatMap((key) => {
     if (key?.verdict !== 'invalid') return [];
-    if (key.counterexample) return proofOfTable(key.counterexample);
-    return key.unexplained ? { failing: [key.unexplained.invoke] } : [];
+    if (!key.counterexample) return key.unexplained ? { failing: [key.unexplained.invoke] } : [];
+
+    // The first claim of a loss says which write the result lacks.
+    const { pattern, claims } = key.counterexample.reason ?? {};
+    const lost = pattern === 'lost write' ? (claims?.[0] as Stored<{ by: number }>)?.by : undefined;
+    return { ...proofOfTable(key.counterexample), lost };
   });
 }
 
@@ -233,6 +249,17 @@ function proofOfElement(proof: NonNullable<Stored<ElementProof>>): Draft {
 export function firstBreachOf({ details }: Check): RuleViolation {
   const all = details as BreachDetails | ObjectsDetails<BreachDetails>;
   return ('objects' in all ? all.objects[0]!.details! : all).breaches.first[0]!;
+}
+
+/** Returns the invariant that was broken first, among those with this `name`. One of a system's own cites no `observations`. */
+export function brokenInvariantOf(check: Pick<Check, 'details'>, name?: string) {
+  const [first] = ((check.details as DetailsByChecker['invariants'] | null)?.invariants ?? [])
+    .flatMap(({ broken, ...rule }) =>
+      broken !== null && (name ?? rule.name) === rule.name ? { ...rule, ...broken } : [],
+    )
+    .sort((a, b) => a.index - b.index);
+  const cited = listAt(first?.evidence, 'observations') as readonly CitedObservation[];
+  return first && { ...first, observations: cited[0]?.fields === undefined ? [] : cited };
 }
 
 export function firstElementProofOf({ details }: Check): {

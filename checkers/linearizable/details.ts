@@ -39,6 +39,8 @@ export type KeyDetails = {
   readonly key: string;
   readonly verdict: Verdict;
   readonly operations: number;
+  /** With a counterexample: all operations of the key, including those that were not compared. */
+  invoked?: number;
   /** The algorithm that decided the key, and why it was chosen. */
   readonly algorithm: CheckedPartition['algorithm'];
   readonly elapsed: number;
@@ -64,7 +66,7 @@ export type CounterexampleDetails = {
   readonly operations: readonly OperationDetails[];
   /** Invocation index of the operation that cannot be linearized. */
   readonly blocked: number;
-  /** `reasons/finder.ts` adds it, once. It takes another pass over the history, for which a verdict need not wait. */
+  /** The check adds it last (`reasons/finder.ts`). A stored result may lack it. */
   reason?: Reason;
   /** Invocation indices of the operations that the reason cites, and that `operations` lacks. */
   related?: readonly number[];
@@ -242,7 +244,7 @@ export function resultSummary(details: LinearizableDetails): string {
 /** A summary gives the same total as every other screen, and then says how many operations of it were not `compared`. */
 export function uncomparedSuffix(invoked: number, compared: number): string {
   return invoked > compared
-    ? `; ${formatWithCommas(invoked - compared)} of them had no effect or result`
+    ? `; ${formatWithCommas(invoked - compared)} of them left nothing to compare`
     : '';
 }
 

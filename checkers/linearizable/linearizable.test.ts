@@ -124,6 +124,14 @@ test('an invalid linearizability result has the key and a minimal counterexample
     minimal: true,
     confirmed: true,
     reducer: 'minimal',
+    reason: expect.objectContaining({
+      pattern: 'stale read',
+      claims: [
+        { is: 'overwritten', value: 'a', by: 2, when: 'by' },
+        { is: 'written earlier', value: 'a', by: 0 },
+      ],
+    }),
+    related: [],
     inFlight: [{ id: 5, step: 'illegal' }],
   });
 });

@@ -5,19 +5,18 @@
  * `details`: `LinearizableDetails`.
  */
 import type { CheckedPartition, Model } from 'porcupine-ts';
-import { isList } from '../../history/json.ts';
 import type { Op } from '../../history/op.ts';
 import { withCaveats } from '../caveats.ts';
 import { DEFECT, TOO_FEW_OPERATIONS } from '../conclusion.ts';
 import { MalformedHistoryError } from '../pairing.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { isUserModel } from '../user-model/user-model.ts';
-import { keyDetails, buildCheckResult, createUnknownResult, type KeyDetails } from './details.ts';
+import { keyDetails, buildCheckResult, createUnknownResult, type LinearizableDetails } from './details.ts';
 import { checkByElement } from './elements.ts';
-import { holdHistory } from './held-histories.ts';
+import { holdEvents } from './held-events.ts';
 import { OperationPairing } from './operations.ts';
 import { checkInParallel, type ParallelOptions } from './parallel.ts';
-import type { RecordedOperations } from './recorded-operations.ts';
+import { ReasonFinder } from './reasons/finder.ts';
 import { describeWhatStillHolds } from './still-holds.ts';
 
 export type { CounterexampleDetails, KeyDetails, LinearizableDetails, OperationDetails } from './details.ts';
@@ -28,6 +27,8 @@ const LONG_HISTORY = 5000;
 export interface LinearizableOptions extends Omit<ParallelOptions, 'counterexample' | 'onViolation'> {
   /** Whether to search for a minimal counterexample, which can be slow. Defaults to true. */
   readonly explain?: boolean;
+  /** False for a part of a history, whose other operations may change the reason of a counterexample. */
+  readonly isWhole?: boolean;
   /** Gets the verdict before the search for a counterexample, which a limit may cut off. */
   readonly onDecided?: ((result: CheckResult) => void) | undefined;
 }
@@ -62,7 +63,7 @@ export class LinearizabilityChecker implements Checker {
       return createUnknownResult(DEFECT, `malformed history: ${this.#malformedError.message}`);
     const operations = this.#pairing.finish();
     if (operations.length === 0) return createUnknownResult(TOO_FEW_OPERATIONS, 'no operation to check');
-    const { explain = true, onDecided, ...options } = this.#options;
+    const { explain = true, isWhole = true, onDecided, ...options } = this.#options;
     let isPublished = false;
     const onViolation = (partition: CheckedPartition): void => {
       if (isPublished) return;
@@ -92,23 +93,23 @@ export class LinearizabilityChecker implements Checker {
     const result = buildCheckResult(this.#model, {
       invoked: this.#pairing.invoked,
       operations: operations.length,
-      keys: checked.partitions.map((partition) => this.#keyDetails(partition, operations)),
+      keys: checked.partitions.map((partition) => keyDetails(partition, operations, this.#model)),
       ...(stillHolds !== undefined && { stillHolds }),
       elapsed: checked.elapsed,
     });
+    if (isWhole && result.verdict === 'invalid')
+      this.#addReasons(result.details as unknown as LinearizableDetails);
     return withCaveats(result, this.#pairing.caveats);
   }
 
-  #keyDetails(partition: CheckedPartition, operations: RecordedOperations): KeyDetails {
-    const details = keyDetails(partition, operations, this.#model);
-    const { key, counterexample: proof } = details;
-    if (proof === undefined || isUserModel(this.#model) || operations.length <= LONG_HISTORY) return details;
-
-    const seen = new Set(
-      proof.operations.flatMap(({ value, result }) => [result, isList(value) ? value[0] : value]),
-    );
-    const object = this.#model.keyOf === undefined ? undefined : key;
-    holdHistory(proof, (onOp) => this.#pairing.replay(object, seen, onOp));
-    return details;
+  #addReasons(details: LinearizableDetails): void {
+    const finder = new ReasonFinder(details);
+    const { selection } = finder;
+    if (selection === undefined) return;
+    this.#pairing.replay(selection, (op) => finder.push(op));
+    finder.finish();
+    for (const key of details.keys.filter(({ counterexample }) => counterexample))
+      key.invoked = key.operations + (this.#pairing.uncompared.get(key.key) ?? 0);
+    if (details.operations > LONG_HISTORY && !isUserModel(this.#model)) holdEvents(details, finder.events);
   }
 }

@@ -24,6 +24,7 @@ import {
   type Input,
   type InputReader,
   type Output,
+  type Selection,
 } from './recorded-operations.ts';
 import { isUserModel, watchProcess, type UserModel } from '../user-model/user-model.ts';
 
@@ -152,9 +153,11 @@ const MAY_WRITE_NULL = ['delete', 'put', 'write'];
 export class OperationPairing {
   /** The number of operations, including those that have neither an effect nor a result. */
   invoked = 0;
+  /** How many of them each key has that are no operations of the model. */
+  readonly uncompared = new Map<string, number>();
   /** The invocations of failed updates. They are no operations of the model, but a proof may cite them. */
   readonly #failedUpdates: Op[] = [];
-  /** With those, what an explanation needs beside the operations of known outcome. */
+  /** With those, what a reason needs beside the operations of known outcome. */
   readonly #otherOps: Op[] = [];
   readonly #reader: OperationReader;
   readonly #pairing = new Pairing();
@@ -179,7 +182,10 @@ export class OperationPairing {
     const outcome = this.#reader.outcomeOf(invocation, completion);
     if (outcome.kind === 'known') this.#operations.add(invocation, completion, outcome.output);
     else if (outcome.kind === 'unknown') this.#addUnknown(invocation, completion);
-    else if (completion.type === 'fail') this.#addFailed(invocation, completion);
+    else {
+      this.#leaveOut(invocation);
+      if (completion.type === 'fail') this.#addFailed(invocation, completion);
+    }
   }
 
   get caveats(): readonly OwnCaveat[] {
@@ -193,16 +199,20 @@ export class OperationPairing {
   }
 
   /**
-   * Passes on the ops that an explanation of `key` needs, in order. That excludes the nodes' statuses, and failures that could have changed
-   * nothing. `seen` has the values that the proof observes, which another key may have been given. Call after `finish`.
+   * Passes on at least the selected ops and those that are no client's, in order. That excludes the nodes' statuses, and failures that
+   * could have changed nothing. Call after `finish`.
    */
-  replay(key: string | undefined, seen: ReadonlySet<Json | undefined>, onOp: (op: Op) => void): void {
+  replay(selection: Selection, onOp: (op: Op) => void): void {
     const others = [...this.#failedUpdates, ...this.#otherOps].sort((a, b) => b.index - a.index);
-    this.#operations.replayKnown(key, seen, (op) => {
+    this.#operations.replayKnown(selection, (op) => {
       while (others.length > 0 && others.at(-1)!.index < op.index) onOp(others.pop()!);
       onOp(op);
     });
     for (const op of others.reverse()) onOp(op);
+  }
+
+  #leaveOut({ key = '' }: Op): void {
+    this.uncompared.set(key, (this.uncompared.get(key) ?? 0) + 1);
   }
 
   #addFailed(invocation: Op, completion: Op): void {
@@ -212,7 +222,7 @@ export class OperationPairing {
   }
 
   #addUnknown(invocation: Op, completion: Op | undefined): void {
-    if (this.#reader.isPure(this.#reader.inputOf(invocation))) return;
+    if (this.#reader.isPure(this.#reader.inputOf(invocation))) return this.#leaveOut(invocation);
     this.#operations.add(invocation, completion, undefined);
     this.#otherOps.push(invocation, ...(completion ? [completion] : []));
   }

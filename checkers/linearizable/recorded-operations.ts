@@ -42,6 +42,12 @@ export interface OperationTiming {
   readonly node: string | null;
 }
 
+/** The operations on some keys, and the invocations on other keys that have some arguments. */
+export interface Selection {
+  hasKey(key: string): boolean;
+  hasValue(value: Json): boolean;
+}
+
 /** Operations per chunk, and the initial capacity of the first chunk, since most histories are short. */
 const CHUNK_CAPACITY = 1 << 12;
 const FIRST_CHUNK_CAPACITY = 1 << 6;
@@ -264,10 +270,9 @@ export class RecordedOperations {
   }
 
   /**
-   * Passes on the operations on `key` that have a known outcome, as ops in the order of the history. Of other keys, passes on only the
-   * invocations whose argument is one of `seen`, a list or an object. Without a `key`, all operations are on one object.
+   * Passes on the selected operations that have a known outcome, as ops in the order of the history.
    */
-  replayKnown(key: string | undefined, seen: ReadonlySet<Json | undefined>, onOp: (op: Op) => void): void {
+  replayKnown({ hasKey, hasValue }: Selection, onOp: (op: Op) => void): void {
     const calls = new Float64Array(this.#length);
     const byCall: number[] = [];
     const byReturn: number[] = [];
@@ -275,10 +280,8 @@ export class RecordedOperations {
       const { floats, ints, values } = this.#chunks[Math.floor(position / CHUNK_CAPACITY)]!;
       const at = position % CHUNK_CAPACITY;
       if (floats[FLOATS_PER_ROW * at + RETURN_COLUMN] === Infinity) continue;
-      const isOnKey =
-        key === undefined || (this.#keyText(ints[INTS_PER_ROW * at + KEY_COLUMN]!) ?? '') === key;
-      if (isOnKey) byReturn.push(position);
-      else if (values[at] == null || (typeof values[at] !== 'object' && !seen.has(values[at]))) continue;
+      if (hasKey(this.#keyText(ints[INTS_PER_ROW * at + KEY_COLUMN]!) ?? '')) byReturn.push(position);
+      else if (values[at] == null || !hasValue(values[at])) continue;
 
       // The order of completions is nearly that of the calls, so an insertion sort is fastest.
       const call = (calls[position] = floats[FLOATS_PER_ROW * at + CALL_COLUMN]!);

@@ -39,6 +39,7 @@ import { isUserModel } from '../user-model/user-model.ts';
 import { plural } from '../../history/wording.ts';
 import { decideAsTransactions } from './as-transactions.ts';
 import { ClientOrders } from './client-order.ts';
+import { withLinks, type ConflictOperation } from './conflict-links.ts';
 
 export interface SequentialOptions {
   /** The total time limit in ms. Defaults to one minute. */
@@ -72,7 +73,7 @@ export type SequentialDetails = {
    * (empty if the updates alone conflict), or the one operation that needs a state that is never produced. Null if no
    * few were found in time. In a long history, the set may not be minimal.
    */
-  readonly conflict: readonly ExplainedOperation[] | null;
+  readonly conflict: readonly ConflictOperation[] | null;
 };
 
 export type ExplainedOperation = {
@@ -219,8 +220,12 @@ class SequentialCheck {
           ?.map((operation) => this.#toExplainedOperation(operation, key.label));
         if (conflict === undefined) continue;
         const summary = `not sequentially consistent${onKey(key.label)}: no order of the updates fits ${describeOperations(conflict)}`;
-        const details = { ...this.#commonDetails('client order'), order: null, blocked: [], conflict };
-        return createCheckResult(INVALID, summary, details);
+        return this.#violation(summary, {
+          ...this.#commonDetails('client order'),
+          order: null,
+          blocked: [],
+          conflict,
+        });
       }
     }
     return undefined;
@@ -239,16 +244,12 @@ class SequentialCheck {
       .sort((a, b) => a.id - b.id)
       .map((operation) => this.#toExplainedOperation(operation, operation.input.key ?? ''));
     const results = conflict.length === 0 ? 'all results' : describeOperations(conflict);
-    return createCheckResult(
-      INVALID,
-      `not sequentially consistent: no order of the updates fits ${results}`,
-      {
-        ...this.#commonDetails('transactions'),
-        order: null,
-        blocked: [],
-        conflict: conflict.length === 0 ? null : conflict,
-      },
-    );
+    return this.#violation(`not sequentially consistent: no order of the updates fits ${results}`, {
+      ...this.#commonDetails('transactions'),
+      order: null,
+      blocked: [],
+      conflict: conflict.length === 0 ? null : conflict,
+    });
   }
 
   #deadline(share: number): number {
@@ -313,7 +314,12 @@ class SequentialCheck {
       : details.conflict === null || details.conflict.length === 0
         ? `${describeOperations(details.blocked)} would be next, but no order can continue from there`
         : `no order of the updates fits ${describeOperations(details.conflict)}`;
-    return createCheckResult(INVALID, `not sequentially consistent${onKey(key)}: ${reason}`, details);
+    return this.#violation(`not sequentially consistent${onKey(key)}: ${reason}`, details);
+  }
+
+  #violation(summary: string, details: SequentialDetails): CheckResult {
+    const conflict = details.conflict && withLinks(details.conflict, this.#operations);
+    return createCheckResult(INVALID, summary, { ...details, conflict });
   }
 
   #conflictingOperations(

@@ -4,7 +4,7 @@
  *
  * `details`: `SessionDetails`.
  */
-import type { Json, Op } from '../../history/op.ts';
+import { isClientOp, type Json, type Op } from '../../history/op.ts';
 import { plural } from '../../history/wording.ts';
 import { withCaveats, type OwnCaveat } from '../caveats.ts';
 import { CHANCE, DEFECT, INVALID, SUSPECT, TOO_FEW_OPERATIONS, valid } from '../conclusion.ts';
@@ -23,6 +23,7 @@ import { measureStaleness } from './stale-reads.ts';
 export type SessionDetails = {
   /** The number of successful operations. */
   readonly operations: number;
+  readonly invoked?: number;
   readonly guarantees: Readonly<Record<Guarantee, Verdict>>;
   readonly staleness: Staleness;
   /** One for each symptom, the shortest first. */
@@ -50,6 +51,7 @@ export class SessionChecker implements Checker {
   readonly #history: SessionHistory;
   #malformed: CheckResult | undefined;
   #unknownReads = 0;
+  #invoked = 0;
 
   constructor(guarantee: Guarantee, options: SessionOptions = {}) {
     this.#guarantee = guarantee;
@@ -59,6 +61,7 @@ export class SessionChecker implements Checker {
 
   push(op: Op): void {
     if (this.#malformed !== undefined) return;
+    if (op.type === 'invoke' && isClientOp(op)) this.#invoked++;
     if (op.type === 'info' && (op.f === 'read' || op.f === 'get')) this.#unknownReads++;
     try {
       this.#history.push(op);
@@ -98,6 +101,7 @@ export class SessionChecker implements Checker {
     const { verdict, proofs, obligedReads } = decisions[checker];
     const details: SessionDetails = {
       operations: history.successes.length,
+      invoked: this.#invoked,
       guarantees: byGuarantee((guarantee) => decisions[guarantee].verdict),
       staleness,
       proofs,

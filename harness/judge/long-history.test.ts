@@ -8,6 +8,7 @@ import { injectStaleRead } from '../../bench/check/stale-read.ts';
 import { writeHistory } from '../../bench/check/write-history.ts';
 import type { CheckResult } from '../../checkers/types.ts';
 import { explainFile } from './explain/index.ts';
+import { withReasonsFrom } from './explain/testing/explained.ts';
 import { Explainer } from './explain/linearizable.ts';
 import { RunningCheck, judge, type JudgeOptions } from './judge.ts';
 import { LongHistory } from './long-history.ts';
@@ -48,7 +49,10 @@ test.each([
   const judgement = new RunningCheck(judgeOptions, { rereadHistory, timeLimit, size: 100 });
   for (const op of history) judgement.push(op);
   const checks = (await judgement.finish()).checks as CheckResult[];
-  const explainer = Explainer.forChecks(checks, { contextSize: 20 })!;
+  expect(await explainFile(file, checks)).toEqual(expected);
+
+  const result = checks.find(({ checker }) => checker === 'linearizable')!;
+  const explainer = Explainer.forChecks([withReasonsFrom(history, result, 20)])!;
   for (const op of history) explainer.push(op);
   expect(explainer.finish()).toEqual(expected);
   expect(expected).toBeDefined();
@@ -62,6 +66,6 @@ test('a history that is explained from memory names the other key that was given
   writeHistory(file, history.with(read.index, { ...read, value: put.value! }));
 
   const explainer = Explainer.forChecks((await judge(file, judgeOptions)).checks as CheckResult[])!;
-  expect(explainer.pushHeldHistory()).toBe(true);
+  expect(explainer.pushHeldEvents()).toBe(true);
   expect(explainer.finish().sentences.join(' ')).toContain(`it was written to key "${put.key}"`);
 });

@@ -5,10 +5,10 @@
  */
 import { detailsOf } from '../../checkers/details.ts';
 import { formatValue } from '../../history/notation.ts';
-import { heldHistoryOf } from '../../checkers/linearizable/held-histories.ts';
+import { heldEventsOf } from '../../checkers/linearizable/held-events.ts';
 import type { CounterexampleDetails } from '../../checkers/linearizable/linearizable.ts';
 import type { Verdict } from '../../checkers/types.ts';
-import { isClientOp, type Json } from '../../history/op.ts';
+import type { Json } from '../../history/op.ts';
 import { shellWord } from '../../platform/text/shell-words.ts';
 import type { JudgeResult } from './judge.ts';
 import type { Interpretation, UserOptions } from './interpret/interpretation.ts';
@@ -48,8 +48,8 @@ export async function suggestRecheck(
         ? recheckForInvalid(interpretation, counterexample)
         : [];
   for (const { checkRequest, option, reason } of choices) {
-    const isLong = counterexample !== undefined && heldHistoryOf(counterexample) !== undefined;
-    if (isLong && checkRequest.init === undefined) return { option, verdict: 'unknown', why: reason };
+    if (counterexample && isLong(counterexample) && checkRequest.init === undefined)
+      return { option, verdict: 'unknown', why: reason };
 
     const other = await judgeWith(checkRequest);
     if (other !== verdict && other !== 'unknown') return { option, verdict: other, why: reason };
@@ -80,7 +80,7 @@ function recheckForInvalid(
 ): readonly RecheckChoice[] {
   // In a run of Faultline, an option that makes the history valid only hides the violation.
   if (isFaultlineRun) return [];
-  const { operations, blocked } = counterexample;
+  const { operations, blocked, reason } = counterexample;
   const knownOperations = operations.filter(({ outcome }) => outcome === 'known');
   const choices: RecheckChoice[] = [];
   const last = operations.find(({ invoke }) => invoke === blocked);
@@ -90,7 +90,8 @@ function recheckForInvalid(
   );
   const canStart = model !== undefined && ['register', 'cas-register', 'kv'].includes(model.value);
   const isUnexplained = readValue !== undefined && readValue !== null && !isWritten;
-  if (canStart && initial.from === 'default' && isUnexplained && !followsUpdate(counterexample)) {
+  const isWorthTrying = !isLong(counterexample) || reason?.claims.some(({ is }) => is === 'may be initial');
+  if (canStart && initial.from === 'default' && isUnexplained && isWorthTrying) {
     choices.push({
       checkRequest: { init: readValue },
       option: `--init ${shellWord(formatValue(readValue))}`,
@@ -122,18 +123,7 @@ function recheckForInvalid(
   return choices;
 }
 
-/**
- * After an acknowledged update, no read sees the initial value. Returns false for a short history, which the checker does not hold,
- * and whose recheck costs little.
- */
-function followsUpdate(counterexample: CounterexampleDetails): boolean {
-  let isFound = false;
-  heldHistoryOf(counterexample)?.((op) => {
-    const isUpdate = isClientOp(op) && op.f !== 'read' && op.f !== 'get';
-    isFound ||= isUpdate && op.type === 'ok' && op.index < counterexample.blocked;
-  });
-  return isFound;
-}
+const isLong = (counterexample: CounterexampleDetails): boolean => heldEventsOf(counterexample) !== undefined;
 
 /** Returns the value that the operation observed, according to its result. */
 function observedValue({ f, value, result }: CounterexampleDetails['operations'][number]): Json | undefined {

@@ -67,9 +67,10 @@ test('a stale read near the end of a long history gets the same counterexample w
   const unsegmentedResult = await runCheckerOnHistory(new LinearizabilityChecker(KV_MODEL), history);
   const { summary, keys, rereadCount } = await checkInSegments(history, 500);
   expect(unsegmentedResult.verdict).toBe('invalid');
-  expect([summary, rereadCount]).toEqual([unsegmentedResult.summary, 1]);
-  const { related: _, ...counterexample } = (unsegmentedResult.details as unknown as LinearizableDetails)
-    .keys[0]!.counterexample!;
+  // One pass for the counterexample, and one for its reason.
+  expect([summary, rereadCount]).toEqual([unsegmentedResult.summary, 2]);
+  const counterexample = (unsegmentedResult.details as unknown as LinearizableDetails).keys[0]!
+    .counterexample!;
   expect(keys[0]!.counterexample).toEqual({ ...counterexample, reducer: expect.any(String) });
 });
 

@@ -10,8 +10,16 @@ import { withCaveats } from '../../caveats.ts';
 import { DEFECT, TOO_FEW_OPERATIONS } from '../../conclusion.ts';
 import { MalformedHistoryError } from '../../pairing.ts';
 import type { Checker, CheckResult } from '../../types.ts';
-import { keyDetails, buildCheckResult, createUnknownResult, type KeyDetails } from '../details.ts';
+import {
+  keyDetails,
+  buildCheckResult,
+  createUnknownResult,
+  type KeyDetails,
+  type LinearizableDetails,
+} from '../details.ts';
+import { holdEvents } from '../held-events.ts';
 import type { LinearizableOptions } from '../linearizable.ts';
+import { ReasonFinder } from '../reasons/finder.ts';
 import {
   checkOnline,
   checkWindows,
@@ -37,6 +45,7 @@ export class LongHistoryChecker implements Checker {
   readonly #model: Model;
   readonly #timeLimit: () => number;
   readonly #options: RecheckOptions;
+  readonly #onDecided: LinearizableOptions['onDecided'];
   readonly #segments: SegmentChecker;
   readonly #startTime = performance.now();
   #malformedError: MalformedHistoryError | undefined;
@@ -44,13 +53,14 @@ export class LongHistoryChecker implements Checker {
 
   constructor(
     model: Model,
-    { timeout: _, explain = true, ...options }: LinearizableOptions,
+    { timeout: _, explain = true, onDecided, ...options }: LinearizableOptions,
     { rereadHistory, timeLimit, size = SEGMENT_SIZE, ...long }: LongHistoryOptions,
   ) {
     const { timeLeft = () => Math.max(0, timeLimit() - (performance.now() - this.#startTime)) } = long;
     const { memory, algorithm, signal, modelOptions } = options;
     this.#model = model;
     this.#timeLimit = timeLimit;
+    this.#onDecided = onDecided;
     this.#options = { ...options, counterexample: explain, rereadHistory, size, timeLeft };
     this.#segments = new SegmentChecker(model, {
       size,
@@ -88,7 +98,30 @@ export class LongHistoryChecker implements Checker {
       elapsed: performance.now() - this.#startTime,
       segmented: true,
     });
+    await this.#addReasons(result);
     return withCaveats(result, this.#segments.caveats);
+  }
+
+  async #addReasons(result: CheckResult): Promise<void> {
+    const details = result.details as unknown as LinearizableDetails;
+    const finder = new ReasonFinder(details);
+    if (finder.selection === undefined) return;
+    // A part of the history could give a wrong reason, so this pass has no limit of its own.
+    this.#onDecided?.(result);
+    const keys = new Map(
+      details.keys.filter(({ counterexample }) => counterexample).map((key) => [key.key, key]),
+    );
+    await this.#options.rereadHistory(
+      (op) => {
+        finder.push(op);
+        const key = op.type === 'invoke' && isClientOp(op) ? keys.get(op.key ?? '') : undefined;
+        if (key) key.invoked = (key.invoked ?? 0) + 1;
+      },
+      () => false,
+    );
+    finder.finish();
+    // The story of a run also quotes its server.
+    if (!finder.isFaultlineRun) holdEvents(details, finder.events);
   }
 
   async #recheckKeys(keys: readonly KeyProgress[]): Promise<ReadonlyMap<string, KeyDetails>> {

@@ -1,14 +1,16 @@
 /**
- * Completes a confirmed counterexample with its reason. A minimal counterexample cannot tell a lost write from a stale read, or a
- * value that nobody wrote from that of a failed write, so this takes the other operations of the object, and the faults.
+ * Completes the check's counterexamples with their reasons. A search sees neither failed operations, nor later reads, nor faults, so it
+ * cannot tell a lost write from a stale read, or a value that nobody wrote from that of a failed write.
  */
+import { ProcessMap } from '../../../history/by-process.ts';
 import { getOwnProperty, isList, tryParseJson } from '../../../history/json.ts';
 import { isClientOp, type Json, type Op, type ProcessId } from '../../../history/op.ts';
-import { isSameValue } from '../../identity.ts';
+import { identityKey } from '../../identity.ts';
 import { observedOperationOf, type ObservedOperation } from '../../observed.ts';
 import { firstStopBetween } from '../../run/fault-sentences.ts';
 import { FaultLog, isFaultlineFault } from '../../run/faults.ts';
 import type { CounterexampleDetails, KeyDetails, LinearizableDetails } from '../details.ts';
+import type { Selection } from '../recorded-operations.ts';
 import { Excerpt } from './excerpt.ts';
 import { argumentFor, familyOf } from './families.ts';
 import type { Claim, Reason } from './reason.ts';
@@ -16,74 +18,122 @@ import { valueWrittenBy } from './versions.ts';
 
 /** Takes the ops of the history in order. */
 export class ReasonFinder {
+  /** The ops that are neither a client's nor a status. */
+  readonly events: Op[] = [];
+  isFaultlineRun = false;
   readonly #details: LinearizableDetails;
-  readonly #key: KeyDetails;
-  readonly #object: string | undefined;
-  readonly #observed: Json;
-  readonly #excerpt: Excerpt | undefined;
-  /** Calls after this index cannot matter. */
-  readonly #lastIndex: number;
-  readonly #operations: ObservedOperation[] = [];
-  readonly #open = new Map<ProcessId, { readonly invocation: Op; readonly position: number }>();
+  /** The violated objects, by `objectKeyOf`. */
+  readonly #objects = new Map<string | undefined, ObjectOperations[]>();
+  /** For each value that a blocked operation has observed, by its identity: the first two keys to which it was written. */
+  readonly #keysByValue = new Map<string | number, Set<string>>();
+  readonly #open = new ProcessMap<readonly ObjectOperations[]>();
   readonly #faults = new FaultLog();
   #finalReads = Infinity;
-  #isFaultlineRun = false;
-  #otherKey: string | undefined;
 
-  /** `key` must have a counterexample. Of a long history, `contextSize` operations on each side of the violation are examined. */
-  constructor(details: LinearizableDetails, key: KeyDetails, contextSize?: number) {
-    const proof = key.counterexample!;
-    const { excerpt } = familyOf(details.model) ?? {};
-    const { complete } = proof.operations.find(({ invoke }) => invoke === proof.blocked)!;
+  /** Of a long history, `contextSize` operations on each side of a violation are examined. */
+  constructor(details: LinearizableDetails, contextSize?: number) {
     this.#details = details;
-    this.#key = key;
-    this.#object = objectKeyOf(key, details);
-    this.#observed = blockedValueOf(proof);
-    this.#lastIndex = excerpt === 'effects' ? (complete ?? Infinity) : Infinity;
-    if (excerpt === 'values' || excerpt === 'elements')
-      this.#excerpt = new Excerpt(proof, excerpt === 'elements', contextSize);
+    for (const key of details.keys) {
+      if (key.counterexample === undefined) continue;
+      const operations = new ObjectOperations(details.model, key, contextSize);
+      this.#objects.getOrInsert(objectKeyOf(key, details), []).push(operations);
+      const observed = blockedValueOf(key.counterexample);
+      if (observed !== null) this.#keysByValue.set(identityKey(observed), new Set());
+    }
+  }
+
+  /** The operations that it needs, or undefined if there is no counterexample. */
+  get selection(): Selection | undefined {
+    if (this.#objects.size === 0) return undefined;
+    return {
+      hasKey: (key) => this.#objects.has(undefined) || this.#objects.has(key),
+      hasValue: (value) => typeof value === 'object' || this.#keysByValue.has(identityKey(value)),
+    };
   }
 
   push(op: Op): void {
-    if (!isClientOp(op)) {
-      // A run without faults that stops at its violation has only the nemesis's last op.
-      this.#isFaultlineRun ||=
-        isFaultlineFault(op) || (op.f === 'heal' && getOwnProperty(op.value, 'settled') === true);
-      if (op.process === 'runner' && op.f === 'final-reads') this.#finalReads = op.index;
-      else this.#faults.push(op);
-    } else if (op.type === 'invoke' && this.#object !== undefined && (op.key ?? '') !== this.#object) {
-      if (this.#observed !== null && isSameValue(valueWrittenBy(op) ?? null, this.#observed))
-        this.#otherKey ??= op.key ?? '';
-    } else if (this.#excerpt) this.#excerpt.push(op, op.index > this.#finalReads);
-    else this.#record(op);
+    if (!isClientOp(op)) return this.#recordEvent(op);
+    if (op.type === 'invoke') {
+      const { key = '', process } = op;
+      this.#open.set(process, this.#objects.get(undefined) ?? this.#objects.get(key));
+      const keys = this.#keysByValue.get(identityKey(valueWrittenBy(op) ?? null));
+      if (keys !== undefined && keys.size < 2) keys.add(key);
+    }
+    for (const one of this.#open.get(op.process) ?? []) one.push(op, op.index > this.#finalReads);
   }
 
-  /** Stores the reason in the counterexample, so that it is found only once, for the signature and for the explanation. */
-  finish(): Reason {
-    const proof = this.#key.counterexample!;
-    for (const op of this.#excerpt?.ops() ?? []) this.#record(op);
+  /** Sets `reason` and `related` of each counterexample. */
+  finish(): void {
+    for (const [object, all] of this.#objects)
+      for (const one of all) this.#complete(object, one.key, one.finish());
+  }
+
+  #recordEvent(op: Op): void {
+    if (op.f === 'node.status') return;
+    this.events.push(op);
+    // A run without faults that stops at its violation has only the nemesis's last op.
+    this.isFaultlineRun ||=
+      isFaultlineFault(op) || (op.f === 'heal' && getOwnProperty(op.value, 'settled') === true);
+    if (op.process === 'runner' && op.f === 'final-reads') this.#finalReads = op.index;
+    else this.#faults.push(op);
+  }
+
+  #complete(object: string | undefined, key: KeyDetails, all: readonly ObservedOperation[]): void {
+    const proof = key.counterexample!;
     const table = new Map(proof.operations.map(({ invoke, needed }) => [invoke, needed]));
-    const setAside = new Set(this.#key.setAside);
-    const operations = this.#operations
+    const setAside = new Set(key.setAside);
+    const operations = all
       .filter(({ op }) => !setAside.has(op))
       .map((one) => (table.has(one.op) ? { ...one, isInProof: true, isNeeded: table.get(one.op)! } : one));
     const failing = operations.find(({ op }) => op === proof.blocked)!;
+    const keys = object === undefined ? undefined : this.#keysByValue.get(identityKey(blockedValueOf(proof)));
 
     const found = argumentFor(this.#details.model, {
       failing,
       operations,
       initialValue: parseInitialState(this.#details.initial),
       part: proof.part,
-      isFaultlineRun: this.#isFaultlineRun,
+      isFaultlineRun: this.isFaultlineRun,
       finalReads: this.#finalReads,
-      otherKey: this.#otherKey,
+      otherKey: keys?.values().find((other) => other !== object),
       crashAfter: ({ node, end }) => firstStopBetween(this.#faults.faults, node, end, failing.end)?.index,
     });
     const cited = new Set([failing.op, ...found.claims.flatMap(operationsCitedBy)]);
     proof.related = [...cited].filter((index) => !table.has(index));
-    const reason = { ...found, operations: this.#operations.filter(({ op }) => cited.has(op)) };
+    const reason = { ...found, operations: all.filter(({ op }) => cited.has(op)) };
     // The details of a check are JSON, which has neither undefined nor Infinity.
-    return (proof.reason = JSON.parse(JSON.stringify(reason)) as Reason);
+    proof.reason = JSON.parse(JSON.stringify(reason)) as Reason;
+  }
+}
+
+/** Collects the operations of a violated object that can bear on its reason. */
+class ObjectOperations {
+  readonly key: KeyDetails;
+  readonly #excerpt: Excerpt | undefined;
+  /** Calls after this index cannot matter. */
+  readonly #lastIndex: number;
+  readonly #operations: ObservedOperation[] = [];
+  readonly #open = new Map<ProcessId, { readonly invocation: Op; readonly position: number }>();
+
+  constructor(model: string, key: KeyDetails, contextSize: number | undefined) {
+    const proof = key.counterexample!;
+    // Without arguments, a reason needs only the blocked operation.
+    const { excerpt } = familyOf(model) ?? { excerpt: 'effects' };
+    const { complete } = proof.operations.find(({ invoke }) => invoke === proof.blocked)!;
+    this.key = key;
+    this.#lastIndex = excerpt === 'effects' ? (complete ?? Infinity) : Infinity;
+    if (excerpt === 'values' || excerpt === 'elements')
+      this.#excerpt = new Excerpt(proof, excerpt === 'elements', contextSize);
+  }
+
+  push(op: Op, isFinal: boolean): void {
+    if (this.#excerpt) this.#excerpt.push(op, isFinal);
+    else this.#record(op);
+  }
+
+  finish(): readonly ObservedOperation[] {
+    for (const op of this.#excerpt?.ops() ?? []) this.#record(op);
+    return this.#operations;
   }
 
   #record(op: Op): void {
@@ -104,7 +154,7 @@ function operationsCitedBy(claim: Claim): readonly number[] {
 }
 
 /** Returns the value of a register that the blocked operation claims to have found. */
-export function blockedValueOf({ operations, blocked }: CounterexampleDetails): Json {
+function blockedValueOf({ operations, blocked }: CounterexampleDetails): Json {
   const { f, value, result } = operations.find(({ invoke }) => invoke === blocked)!;
   return f === 'cas' && isList(value) ? value[0]! : result;
 }

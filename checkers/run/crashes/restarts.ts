@@ -13,6 +13,8 @@ import { isPlainRestart, traitsOfFault } from '../../../history/fault-traits.ts'
 export type FailedRestart = {
   /** The fault that brought the node down. */
   readonly fault: string;
+  /** The index of its start. */
+  readonly faultIndex: number;
   /** The times at which the fault and the restart were requested, in ns. */
   readonly faultTime: number;
   readonly restartTime: number;
@@ -87,6 +89,7 @@ export class RestartTracker {
     const wasUp = isSecond !== true && fault.isUndone && (fault.endTime ?? Infinity) < end.time;
     return {
       fault: fault.name,
+      faultIndex: fault.index,
       faultTime: fault.from,
       restartTime: time,
       ...(isSecond && { isSecond }),

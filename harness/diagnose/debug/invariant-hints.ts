@@ -1,6 +1,6 @@
 /** The gdb commands that lead from the start of the interval of a broken invariant to the faulty line. */
 import { formatRunTime } from '../../../platform/text/text.ts';
-import { describeChanges } from '../../judge/explain/checks/status-interval.ts';
+import { describeChanges } from '../../judge/explain/circumstances/status-interval.ts';
 import type { BrokenInterval, RareCode } from '../../store/why.ts';
 
 const MAX_BREAKPOINTS = 3;

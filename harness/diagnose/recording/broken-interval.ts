@@ -1,7 +1,7 @@
 /** The interval in which one node of a recording broke an invariant, between two of its statuses. */
 import { getOwnProperty } from '../../../history/json.ts';
 import type { Op } from '../../../history/op.ts';
-import { StatusInterval } from '../../judge/explain/checks/status-interval.ts';
+import { StatusInterval } from '../../judge/explain/circumstances/status-interval.ts';
 import type { Finding } from '../../judge/findings/finding.ts';
 import { needsFrequentPolls, POLL_INTERVAL_MS, TRACE_EVERY_MS } from '../../run/plan/recorders/statuses.ts';
 import type { BrokenInterval } from '../../store/why.ts';

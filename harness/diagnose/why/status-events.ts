@@ -1,7 +1,7 @@
 /** Replaces the status lines among the events of a run with the fields that they changed. */
 import { getOwnProperty } from '../../../history/json.ts';
 import type { Op } from '../../../history/op.ts';
-import { changedFields, describeChanges } from '../../judge/explain/checks/status-interval.ts';
+import { changedFields, describeChanges } from '../../judge/explain/circumstances/status-interval.ts';
 import { ownProperty } from '../../plan/fields/diagnostic.ts';
 import { statusSettingsOf } from '../../plan/system/chosen-invariants.ts';
 import type { WhyEvent } from '../../store/why.ts';

@@ -9,10 +9,8 @@ import { firstOfEachKind, type Anomaly } from '../../../checkers/anomalies.ts';
 import { withCaveats, type OwnCaveat } from '../../../checkers/caveats.ts';
 import type { KeyDetails, LinearizableDetails } from '../../../checkers/linearizable/linearizable.ts';
 import { resultSummary } from '../../../checkers/linearizable/details.ts';
-import { blockedValueOf, objectKeyOf, ReasonFinder } from '../../../checkers/linearizable/reasons/finder.ts';
+import { objectKeyOf, ReasonFinder } from '../../../checkers/linearizable/reasons/finder.ts';
 import { GENERAL_PATTERN } from '../../../checkers/linearizable/reasons/reason.ts';
-import { valueWrittenBy } from '../../../checkers/linearizable/reasons/versions.ts';
-import { identityKey } from '../../../checkers/identity.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { isClientOp, type Op } from '../../../history/op.ts';
 import type { JudgeOptions } from '../judge.ts';
@@ -55,27 +53,25 @@ export async function withLinearizableAnomalies<T extends CheckWithDetails>(
   const keys = details.keys.filter(({ verdict }) => verdict === 'invalid');
   const objects = new Map(keys.map((key) => [objectKeyOf(key, details), [] as Op[]]));
   const context: Op[] = [];
-  // A value that was never written to its key may have been written to another.
-  const observedIn = ({ counterexample }: KeyDetails) =>
-    counterexample && identityKey(blockedValueOf(counterexample));
-  const observed = new Set(keys.map(observedIn));
-  const firstWrites = new Map<unknown, Op>();
   await read((op) => {
     if (!isClientOp(op)) return void (op.f !== 'node.status' && context.push(op));
     (objects.get(undefined) ?? objects.get(op.key ?? ''))?.push(op);
-    const written = op.type === 'invoke' ? identityKey(valueWrittenBy(op) ?? null) : null;
-    if (observed.has(written!)) firstWrites.getOrInsert(written, op);
   });
-  const opsOf = (key: KeyDetails): Op[] => objects.get(objectKeyOf(key, details))!;
-  const anomalyOf = (key: KeyDetails): Anomaly => {
-    const write = firstWrites.get(observedIn(key));
-    const isElsewhere = write !== undefined && write.key !== opsOf(key)[0]?.key && !objects.has(undefined);
-    return anomalyIn(details, key, [...context, ...opsOf(key), ...(isElsewhere ? [write] : [])]);
+  const opsOf = (key: KeyDetails): readonly Op[] => objects.get(objectKeyOf(key, details))!;
+  /** Gives a later violation its reason. */
+  const laterAnomaly = (key: KeyDetails, ops = opsOf(key)): Anomaly => {
+    const finder = new ReasonFinder({ ...details, keys: [key] });
+    for (const op of [...context, ...ops].sort((a, b) => a.index - b.index)) finder.push(op);
+    finder.finish();
+    return anomalyOf(details, key);
   };
-  const impossible = new Map([...objects.values()].map((ops) => [ops, findImpossibleReads(details, ops)]));
+  const impossible = new Map(keys.map(opsOf).map((ops) => [ops, findImpossibleReads(details, ops)]));
   const { model } = options.workload;
   const deadline = performance.now() + options.timeout;
-  const all = [...keys.map(anomalyOf), ...[...impossible.values()].flatMap((reads) => reads.anomalies)];
+  const all = [
+    ...keys.map((key) => anomalyOf(details, key)),
+    ...[...impossible.values()].flatMap((reads) => reads.anomalies),
+  ];
   const rechecked: KeyDetails[] = [];
   let isComplete = true;
 
@@ -89,15 +85,13 @@ export async function withLinearizableAnomalies<T extends CheckWithDetails>(
       // A compare-and-set may only have met the impossible value, which would be the same bug again.
       if (found.counterexample !== undefined && (indexes.size === 0 || failsAtRead(found))) {
         // Stale reads can be many, and the nearby operations are enough to recognize one.
-        const isUsual =
-          hasStaleRead(all) &&
-          isStaleness(anomalyIn(details, withOwnProof(found), [...context, ...nearOps]), found);
-        const anomaly = isUsual ? undefined : anomalyOf(found);
+        const isUsual = hasStaleRead(all) && isStaleness(laterAnomaly(found, nearOps), found);
+        const anomaly = isUsual ? undefined : laterAnomaly(found);
         if (anomaly !== undefined && !(hasStaleRead(all) && isStaleness(anomaly, found))) {
           const proof = all.some(({ kind }) => kind === anomaly.kind) ? undefined : await prove();
           const isProven = proof?.counterexample?.blocked === found.counterexample.blocked;
           if (isProven) rechecked.push(proof);
-          all.push(isProven ? anomalyOf(proof) : anomaly);
+          all.push(isProven ? laterAnomaly(proof) : anomaly);
         }
       }
       if (options.goesOn !== true) break;
@@ -125,12 +119,6 @@ const STALENESS_KINDS = [
   GENERAL_PATTERN,
 ];
 
-/** The reason that only some of the operations give must not stay with the proof. */
-const withOwnProof = (key: KeyDetails): KeyDetails => ({
-  ...key,
-  counterexample: { ...key.counterexample! },
-});
-
 /** Returns whether stale reads may be the whole cause. */
 function isStaleness({ kind }: Anomaly, { counterexample }: KeyDetails): boolean {
   return (
@@ -150,13 +138,7 @@ function failsAtRead({ counterexample }: KeyDetails): boolean {
   );
 }
 
-/** Gives the key's counterexample a reason from `ops`, unless it has one. */
-function anomalyIn(details: LinearizableDetails, key: KeyDetails, ops: Op[]): Anomaly {
-  if (key.counterexample && !key.counterexample.reason) {
-    const finder = new ReasonFinder(details, key);
-    for (const op of ops.sort((a, b) => a.index - b.index)) finder.push(op);
-    finder.finish();
-  }
+function anomalyOf(details: LinearizableDetails, key: KeyDetails): Anomaly {
   const { pattern: kind = GENERAL_PATTERN, name } = key.counterexample?.reason ?? {};
   const alias = formerPatternOf(name);
   return { kind, summary: resultSummary({ ...details, keys: [key] }), ...(alias !== undefined && { alias }) };

@@ -12,7 +12,7 @@ import { periodOf, sceneOf, type Fact, type Facts } from '../story/facts.ts';
 import { narrate } from '../story/narrator.ts';
 import { newLogLines } from '../story/new-lines.ts';
 import { CheckExplainer } from './checks/index.ts';
-import { StatusInterval } from './checks/status-interval.ts';
+import { StatusInterval } from './circumstances/status-interval.ts';
 import { failedChecksOf } from './evidence.ts';
 import { Explainer, type ExplainerOptions } from './linearizable.ts';
 import { LostElementExplainer } from './lost/index.ts';
@@ -55,7 +55,7 @@ export async function explainFile(
   const ofProof = async (): Promise<Facts> => {
     const objects = Explainer.forChecks(checks, options);
     if (objects !== undefined) {
-      if (options.run !== undefined || !objects.pushHeldHistory()) await read(objects);
+      if (options.run !== undefined || !objects.pushHeldEvents()) await read(objects);
       return objects.facts();
     }
     const lost = LostElementExplainer.forChecks(checks);

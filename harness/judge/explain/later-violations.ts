@@ -19,7 +19,7 @@ const OVERWRITES = new Map([
 
 async function checkKeys(ops: readonly Op[], model: Model, timeout: number): Promise<readonly KeyDetails[]> {
   if (ops.length === 0) return [];
-  const checker = new LinearizabilityChecker(model, { timeout });
+  const checker = new LinearizabilityChecker(model, { timeout, isWhole: false });
   for (const op of ops) checker.push(op);
   return detailsOf([await checker.finish()], 'linearizable')?.keys ?? [];
 }

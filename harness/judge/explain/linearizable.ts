@@ -1,8 +1,8 @@
 /** Gathers the facts of a violation of linearizability: its proof in words, the faults, and what the nodes said about their roles. */
 import { violationDetailsOf } from '../../../checkers/details.ts';
-import { heldHistoryOf } from '../../../checkers/linearizable/held-histories.ts';
+import { heldEventsOf } from '../../../checkers/linearizable/held-events.ts';
 import type { KeyDetails, LinearizableDetails } from '../../../checkers/linearizable/linearizable.ts';
-import { objectKeyOf, ReasonFinder } from '../../../checkers/linearizable/reasons/finder.ts';
+import { objectKeyOf } from '../../../checkers/linearizable/reasons/finder.ts';
 import { FaultLog } from '../../../checkers/run/faults.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { getOwnProperty } from '../../../history/json.ts';
@@ -18,44 +18,38 @@ export interface ExplainerOptions {
   readonly leaderRole?: string;
   /** How the user can give an initial value: with `--init`, which is the default, with the option `init`, or not at all. */
   readonly init?: 'flag' | 'option' | 'none';
-  /** The operations that are examined on each side of the violation. */
-  readonly contextSize?: number;
 }
 
 /** The age up to which a node's status is still current, in ns. */
 const MAX_STATUS_AGE_NS = 1e9;
 
-/** Takes all ops of the history in order. */
+/** Takes the ops of the history in order, and ignores those of clients. */
 export class Explainer {
   readonly #details: LinearizableDetails;
   readonly #key: KeyDetails;
   readonly #options: ExplainerOptions;
-  /** Finds the reason of a violation whose proof lacks one, so that the history need not be read a second time. */
-  readonly #finder: ReasonFinder | undefined;
   readonly #endTime: number;
   readonly #faults = new FaultLog();
   /** The last status of each node before the violation. */
   readonly #statuses = new Map<string, Leader & { readonly time: number; readonly role: string }>();
 
   private constructor(details: LinearizableDetails, key: KeyDetails, options: ExplainerOptions) {
-    const { operations, blocked, reason } = key.counterexample!;
+    const { operations, blocked } = key.counterexample!;
     const { invoked, completed } = operations.find(({ invoke }) => invoke === blocked)!;
     this.#details = details;
     this.#key = key;
     this.#options = options;
-    this.#finder = reason ? undefined : new ReasonFinder(details, key, options.contextSize);
     this.#endTime = completed ?? invoked;
   }
 
-  /** Returns undefined unless the first key of `linearizable` has a counterexample. */
+  /** Returns undefined unless the first key of `linearizable` has a counterexample with its reason. */
   static forChecks(checks: readonly CheckResult[], options: ExplainerOptions = {}): Explainer | undefined {
     const details = violationDetailsOf(checks, 'linearizable');
     const key = details?.keys?.[0];
-    return key?.counterexample == null ? undefined : new Explainer(details!, key, options);
+    return key?.counterexample?.reason == null ? undefined : new Explainer(details!, key, options);
   }
 
   push(op: Op): void {
-    this.#finder?.push(op);
     if (isClientOp(op)) return;
     if (op.process !== 'host' || op.f !== 'node.status') return void this.#faults.push(op);
 
@@ -66,12 +60,12 @@ export class Explainer {
       this.#statuses.set(node, { node, time, role, term });
   }
 
-  /** Pushes the history that the checker still holds, if that is enough. Returns false if the caller must push the ops. */
-  pushHeldHistory(): boolean {
-    const replay =
-      this.#options.leaderRole === undefined ? heldHistoryOf(this.#key.counterexample!) : undefined;
-    replay?.((op) => this.push(op));
-    return replay !== undefined;
+  /** Pushes the faults that the checker still holds, if that is enough. Returns false if the caller must push the ops. */
+  pushHeldEvents(): boolean {
+    const events =
+      this.#options.leaderRole === undefined ? heldEventsOf(this.#key.counterexample!) : undefined;
+    for (const op of events ?? []) this.push(op);
+    return events !== undefined;
   }
 
   finish(): Explanation {
@@ -80,7 +74,8 @@ export class Explainer {
 
   facts(): Facts {
     const proof = this.#key.counterexample!;
-    const { blocked, operations, reason = this.#finder!.finish() } = proof;
+    const { blocked, operations } = proof;
+    const reason = proof.reason!;
     const key = objectKeyOf(this.#key, this.#details) ?? '';
     const finding = explainReason(this.#details.model, proof, reason, key && `key ${displayValue(key)}: `);
 

@@ -1,6 +1,8 @@
 /** Phrases from which explanations are built. */
 import type { Json } from '../../../history/op.ts';
-import { formatMilliseconds } from '../../../platform/text/text.ts';
+import type { CitedObservation } from '../../../checkers/invariants/status/observation.ts';
+import { jsonText } from '../../../history/numbers.ts';
+import { elideMiddle, formatMilliseconds } from '../../../platform/text/text.ts';
 import type { ObservedOperation } from '../../../checkers/observed.ts';
 import { describeType, displayValue } from './value.ts';
 import { saysOutcomeIsOpen } from '../../../history/error-words.ts';
@@ -15,6 +17,8 @@ export interface ViolationText {
   /** Advice on a field that only the plan of an external program can have. */
   readonly programAdvice?: readonly string[];
 }
+
+const MAX_FIELDS_TEXT_LENGTH = 300;
 
 export const formatNsAsSeconds = (ns: number): string => `${(ns / 1e9).toFixed(3)} s`;
 
@@ -87,4 +91,17 @@ export function describeFailedWithEffect(operation: ObservedOperation, effect: s
 /** The hint for a value that differs from a written one only in its type. */
 export function typeHint(readValue: Json, written: Json): string {
   return `${displayValue(written)} was written, but it is ${describeType(written)}, not ${describeType(readValue)}. If they are meant to be equal, the client must return the type that it wrote.`;
+}
+
+export function observationSentence(
+  { node, time, index, isPrinted, fields }: Omit<CitedObservation, 'incarnation'>,
+  isModule = false,
+): string {
+  const fieldTexts = Object.entries(fields).map(
+    ([name, value]) => `${name} ${typeof value === 'string' ? value : jsonText(value)}`,
+  );
+  const text = elideMiddle(fieldTexts.join(', '), MAX_FIELDS_TEXT_LENGTH);
+  // A simulation sees states that are not in its history.
+  if (isModule && isPrinted) return `At ${(time / 1e9).toFixed(3)} s, ${node} had ${text}.`;
+  return `At ${(time / 1e9).toFixed(3)} s, ${node} ${isPrinted ? 'printed' : 'reported'} ${text} (op ${index}).`;
 }

@@ -19,6 +19,7 @@ import { temporaryFolder } from '../../../testing/temporary-folder.ts';
 import { withLinearizableAnomalies } from './anomalies.ts';
 import { explainFile } from './index.ts';
 import { Explainer } from './linearizable.ts';
+import { withReasonsFrom } from './testing/explained.ts';
 import { describeScope } from '../../views/proof-scope.ts';
 
 const folder = temporaryFolder('proof-operations');
@@ -107,6 +108,12 @@ test('a cas that fails without a rival is at fault itself', async () => {
   expect((await proofOf(ops)).pattern).toBe('wrong mismatch');
 });
 
+test('the check returns the reason, so an explanation needs no history', async () => {
+  const result = await check(opsOf(update('put', '1'), update('put', '2'), get('1')));
+  const { pattern, sentences } = Explainer.forChecks([result])!.finish();
+  expect([pattern, sentences[1]]).toEqual(['stale read', expect.stringContaining('put of "2" (op 2)')]);
+});
+
 test('the verdict is published before there is a counterexample', async () => {
   const published: CheckResult[] = [];
   await check(opsOf(update('put', '1'), get(null)), { onDecided: (result) => published.push(result) });
@@ -126,17 +133,14 @@ test.each([
     const { counterexample } = detailsOf([result], 'linearizable')!.keys[0]!;
     expect(counterexample).toMatchObject({ minimal: true, confirmed: true });
 
-    // A proof keeps the reason that is found for it.
-    const forWhole = structuredClone(result);
-    const forFile = structuredClone(result);
-    const whole = Explainer.forChecks([forWhole], { contextSize: Infinity })!;
+    const whole = Explainer.forChecks([withReasonsFrom(ops, result, Infinity)])!;
     for (const op of ops) whole.push(op);
     const expected = whole.finish();
     // The file does not exist yet, so this explanation comes from the checker's memory.
     const file = join(folder, `${at}-${Object.keys(weights).join('-')}.jsonl`);
     expect(await explainFile(file, [result])).toEqual(expected);
     writeHistory(file, ops);
-    expect(await explainFile(file, [forFile])).toEqual(expected);
+    expect(await explainFile(file, [structuredClone(result)])).toEqual(expected);
   },
 );
 
@@ -149,8 +153,8 @@ test.each([...TWINS].filter(([name]) => /^model (?:versioned|multi|log|set|uniqu
     const result = await checker.finish();
 
     const held = Explainer.forChecks([result])!;
-    const whole = Explainer.forChecks([structuredClone(result)])!;
-    expect(held.pushHeldHistory()).toBe(true);
+    const whole = Explainer.forChecks([withReasonsFrom(ops, result, Infinity)])!;
+    expect(held.pushHeldEvents()).toBe(true);
     for (const op of ops) whole.push(op);
     expect(held.finish()).toEqual(whole.finish());
   },

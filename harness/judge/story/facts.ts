@@ -1,6 +1,8 @@
 /** What the parts of the harness tell the narrator about a violation. Times are in ns, and positions are op indices. */
+import type { CitedObservation } from '../../../checkers/invariants/status/observation.ts';
 import type { StackFrame } from '../../../checkers/run/crashes/stack-frames.ts';
 import type { Fault } from '../../../checkers/run/faults.ts';
+import type { Outage } from '../../../checkers/run/outages/report.ts';
 import type { Waited } from '../../../checkers/run/waited.ts';
 import type { Json, Op } from '../../../history/op.ts';
 import type { Explanation } from '../../store/verdict.ts';
@@ -86,6 +88,14 @@ export interface Access {
   value: Json | undefined;
 }
 
+/** What a node reported in the second half of an outage, when it had had time to notice the faults. */
+export interface RoleReport {
+  readonly roles: Set<string>;
+  answers: number;
+  leading: number;
+  term: number | undefined;
+}
+
 interface FactFields {
   answer: NonNullable<Explanation['answer']>;
   /** The lines that are new at the time, the most telling first. */
@@ -99,6 +109,17 @@ interface FactFields {
     changes: string;
     lines: readonly string[];
     lineCount: number;
+  };
+  'last status': Omit<CitedObservation, 'incarnation'>;
+  /** `faults` may have had a part in it. `errors` counts the writes that ended with each. A system without roles has no `reports`. */
+  outage: {
+    outage: Outage;
+    lasting: readonly Fault[];
+    faults: readonly Fault[];
+    errors: ReadonlyMap<string, number>;
+    reports?: ReadonlyMap<string, RoleReport>;
+    elections?: number;
+    won?: number;
   };
   /** `among` is set if the violation does not cite the operation, and counts the resent ones on its object. */
   resent: { invocation: Op; completion: Op; among?: number };
@@ -132,6 +153,10 @@ interface FactFields {
   waited: Waited;
   /** An add that was kept overlapped the lost one, in a run without faults. */
   overlap: object;
+  /** Every read of a set that has lost many elements was empty. */
+  'empty reads': { count: number };
+  /** A `value` that nobody wrote differs only in its type from one that was `written`. */
+  'other type': { value: Json; written: Json };
   /** A system that has not recovered may still wait on connections that a partition left silent. */
   forgotten: object;
   /** The value that was read first may have been there from the start. */

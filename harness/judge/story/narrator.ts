@@ -30,8 +30,8 @@ export function countSentences(texts: readonly string[]): number {
 export function narrate({ finding, scene, events = [], isProgram = true, awaitsCode }: Facts): Explanation {
   const { pattern, sentences: steps, figure, context } = finding;
   const advice = [...((isProgram && finding.programAdvice) || []), ...(finding.advice ?? [])];
-  const interrupting = events.flatMap((fact) => (fact.kind === 'interrupted' ? fact.faults : []));
-  const involved = [...(scene?.involved ?? []), ...interrupting.map(({ index }) => index)];
+  const named = events.flatMap((fact) => ('faults' in fact ? fact.faults : []));
+  const involved = [...(scene?.involved ?? []), ...named.map(({ index }) => index)];
   const faults =
     scene &&
     tellFaults(
@@ -49,7 +49,8 @@ export function narrate({ finding, scene, events = [], isProgram = true, awaitsC
     ...advice.map((text): Sentence => ({ topic: 'advice', text, rank: RANKS.evidence })),
   ];
 
-  const room = MAX_SENTENCES - Number(awaitsCode === true || interrupting.length > 0);
+  const room =
+    MAX_SENTENCES - Number(awaitsCode === true || events.some(({ kind }) => kind === 'interrupted'));
   let told = mostImportant(all, room);
   const untold = (): number =>
     told.reduce((left, { faultCount = 0 }) => left - faultCount, faults?.total ?? 0);

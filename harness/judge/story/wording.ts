@@ -12,8 +12,10 @@ import type { LoggedRequest } from '../../../nemesis/moments/requests.ts';
 import { ANY_REQUEST } from '../../../nemesis/moments/sends.ts';
 import { shellWord } from '../../../platform/text/shell-words.ts';
 import { formatMilliseconds } from '../../../platform/text/text.ts';
+import { observationSentence, typeHint } from '../explain/phrases.ts';
 import { displayValue } from '../explain/value.ts';
 import { RANKS, type Fact, type Sentence } from './facts.ts';
+import { outageSentences } from './outage.ts';
 
 /** The ranks of the lines of logs that a story may quote. */
 const LOG_RANKS = [RANKS.evidence, RANKS.background, RANKS.spare];
@@ -57,6 +59,10 @@ export function sentencesOf(fact: Fact): readonly Sentence[] {
     }
     case 'status change':
       return statusChangeTexts(fact).flatMap((text) => one('status', RANKS.proof, text));
+    case 'last status':
+      return one('status', RANKS.proof, observationSentence(fact));
+    case 'outage':
+      return outageSentences(fact);
     case 'resent': {
       const { invocation, completion, among } = fact;
       const { f, value, index, time } = invocation;
@@ -142,6 +148,14 @@ export function sentencesOf(fact: Fact): readonly Sentence[] {
         RANKS.evidence,
         'No fault was injected, and the first lost add overlapped one whose element was kept: if each reads the set and writes it back, one overwrites the other.',
       );
+    case 'empty reads':
+      return one(
+        'advice',
+        RANKS.proof,
+        `All ${fact.count} reads of this set were empty; check that the read returns its result.`,
+      );
+    case 'other type':
+      return one('advice', RANKS.proof, typeHint(fact.value, fact.written));
     case 'forgotten':
       return one(
         'advice',

@@ -43,7 +43,7 @@ export function counterexampleOf(
   ].join(' ');
   return {
     key: key.key,
-    of: key.operations,
+    of: key.invoked ?? key.operations,
     size: sizeOf(sorted),
     minimal,
     blocked,
@@ -60,7 +60,7 @@ function sessionCounterexampleOf(checks: RunVerdict['checks'], nth: number): Cou
 
   return {
     key: '',
-    of: details.operations,
+    of: details.invoked ?? details.operations,
     size: sizeOf(proof.operations),
     minimal: false,
     blocked: proof.blocked,

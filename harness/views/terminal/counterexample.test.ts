@@ -22,6 +22,15 @@ test('the counterexample shows only a few of many similar operations', async () 
   expect(shownLines.join('\n')).toContain('17 more like these');
 });
 
+test('the total of a key includes the operations that were not compared', async () => {
+  const checker = new LinearizabilityChecker(createModelByName('kv', {})!);
+  const lines =
+    '0 put @x 1; 0 ok; 0 put @x 2; 0 fail; 1 get @x; 1 info; 0 put @y 1; 0 fail; 0 get @x; 0 ok null';
+  for (const op of historyOf(lines.split('; '))) checker.push(op);
+  const [key] = ((await checker.finish()).details as unknown as LinearizableDetails).keys;
+  expect(counterexampleLines(key!, 'kv')[0]).toContain('2 of the 4 operations');
+});
+
 test('the marked operation is shown, also among many similar ones', async () => {
   const checker = new LinearizabilityChecker(createModelByName('counter', {})!);
   const lines = [...Array.from({ length: 20 }, () => ['0 inc', '0 ok']).flat(), '1 read', '1 ok 19'];

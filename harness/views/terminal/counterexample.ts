@@ -72,7 +72,7 @@ export function counterexampleLines(
 }
 
 function proofLines(
-  { key, operations }: KeyDetails,
+  { key, operations: compared, invoked: operations = compared }: KeyDetails,
   counterexample: CounterexampleDetails,
   sorted: readonly ProofRow[],
   model: string,

@@ -2,7 +2,7 @@
 import chalk from 'chalk';
 import { printableLine } from '../../../platform/text/printable.ts';
 import { elideMiddle, formatRunTime, formatWithCommas, plural } from '../../../platform/text/text.ts';
-import { describeChanges } from '../../judge/explain/checks/status-interval.ts';
+import { describeChanges } from '../../judge/explain/circumstances/status-interval.ts';
 import type { BrokenInterval, ProofInterval, RareCode } from '../../store/why.ts';
 
 const MAX_FUNCTIONS = { rare: 10, common: 20 } as const;

@@ -1,7 +1,6 @@
 /** Explains a violation found by a check that lists the breaches of its rules. */
 import { firstBreachOf } from '../../../../checkers/proofs.ts';
 import { entryOfCheck } from '../../../../checkers/catalogue.ts';
-import type { CheckResult } from '../../../../checkers/types.ts';
 import type { ObservedOperation } from '../../../../checkers/observed.ts';
 import { formatCompletionTime, formatInvocationTime } from '../phrases.ts';
 import { capitalize, type ViolationExplainer } from './topic.ts';
@@ -47,22 +46,20 @@ const OUTCOME_PHRASES = {
   unknown: 'ended with an unknown outcome',
 };
 
-export function ruleViolationExplainer(check: CheckResult): ViolationExplainer {
+export const ruleViolationExplainer: ViolationExplainer = (check, citedOperations) => {
   const { kind, what, age } = firstBreachOf(check);
   const requirement = `The check \`${check.checker}\` requires: ${entryOfCheck(check.checker)?.summary}.`;
   return {
-    explain: (citedOperations) => ({
-      pattern: kind,
-      sentences: [
-        `${/^h\d/.test(what) ? what : capitalize(what)}.`,
-        ...citedOperations.map(describeWithOrigin),
-        age === undefined ? (RULE_TEXTS[kind] ?? requirement) : STALENESS_RULE,
-      ],
-      citedOperations,
-      isLoss: kind === 'lost element' || kind === 'lost message',
-    }),
+    pattern: kind,
+    sentences: [
+      `${/^h\d/.test(what) ? what : capitalize(what)}.`,
+      ...citedOperations.map(describeWithOrigin),
+      age === undefined ? (RULE_TEXTS[kind] ?? requirement) : STALENESS_RULE,
+    ],
+    citedOperations,
+    isLoss: kind === 'lost element' || kind === 'lost message',
   };
-}
+};
 
 function describeWithOrigin(operation: ObservedOperation): string {
   const { op, process, f, key, outcome, node } = operation;

@@ -1,12 +1,11 @@
 /** Explains a counter's value that the additions cannot produce. */
 import type { AdditionSums } from '../../../../checkers/objects/addition-sums.ts';
 import { detailsOf, worstObjectOf } from '../../../../checkers/details.ts';
-import type { CheckResult } from '../../../../checkers/types.ts';
 import type { ObservedOperation } from '../../../../checkers/observed.ts';
 import { describeOperation } from '../phrases.ts';
 import { plural } from '../../../../history/wording.ts';
 import { describeResponse } from './loss.ts';
-import { capitalize, type ViolationExplainer } from './topic.ts';
+import { capitalize, type CheckExplanation, type ViolationExplainer } from './topic.ts';
 
 const MAX_READS = 3;
 
@@ -27,42 +26,40 @@ function additionSentences(
   ];
 }
 
-function counterReadsExplainer(
+function explainCounterReads(
+  operations: readonly ObservedOperation[],
   pattern: string,
   additions: AdditionSums | undefined,
   timeText: string,
   conclusion: string,
-): ViolationExplainer {
+): CheckExplanation {
+  const last = operations.find(({ op }) => op === additions?.certain.last);
+  const reads = operations.filter((operation) => operation !== last).slice(0, MAX_READS);
   return {
-    explain(operations) {
-      const last = operations.find(({ op }) => op === additions?.certain.last);
-      const reads = operations.filter((operation) => operation !== last).slice(0, MAX_READS);
-      return {
-        pattern,
-        sentences: [
-          ...reads.map((read) => `${capitalize(describeResponse(read))}, returned ${Number(read.result)}.`),
-          ...(additions === undefined ? [] : additionSentences(additions, last, timeText)),
-          conclusion,
-        ],
-        citedOperations: last === undefined ? reads : [last, ...reads],
-      };
-    },
+    pattern,
+    sentences: [
+      ...reads.map((read) => `${capitalize(describeResponse(read))}, returned ${Number(read.result)}.`),
+      ...(additions === undefined ? [] : additionSentences(additions, last, timeText)),
+      conclusion,
+    ],
+    citedOperations: last === undefined ? reads : [last, ...reads],
   };
 }
 
-export function counterExplainer(check: CheckResult): ViolationExplainer {
+export const counterExplainer: ViolationExplainer = (check, operations) => {
   const { errors, additions } = worstObjectOf([check], 'counter')!.details;
   const { lower, upper } = errors.first[0]!;
   const range = lower === upper ? `exactly ${lower}` : `between ${lower} and ${upper}`;
   const conclusion = `The counter was ${additions ? 'therefore ' : ''}${range} throughout the read.`;
-  return counterReadsExplainer('impossible count', additions, 'before the read began', conclusion);
-}
+  return explainCounterReads(operations, 'impossible count', additions, 'before the read began', conclusion);
+};
 
-export function finalSumExplainer(check: CheckResult): ViolationExplainer {
-  return counterReadsExplainer(
+export const finalSumExplainer: ViolationExplainer = (check, operations) => {
+  return explainCounterReads(
+    operations,
     'wrong final sum',
     detailsOf([check], 'final-sum')!.additions,
     'in the run',
     'A final read must include every acknowledged addition, and each of the others entirely or not at all.',
   );
-}
+};

@@ -2,7 +2,6 @@
 import { groupByNode, type AcknowledgedWrites } from '../../../../checkers/objects/element-proofs.ts';
 import { detailsOf } from '../../../../checkers/details.ts';
 import { formatNsAsSeconds } from '../../../../checkers/wording.ts';
-import type { CheckResult } from '../../../../checkers/types.ts';
 import type { ObservedOperation } from '../../../../checkers/observed.ts';
 import { formatCompletionTime, describeOperation } from '../phrases.ts';
 import { displayValue } from '../value.ts';
@@ -39,29 +38,25 @@ export function describeResponse(read: ObservedOperation): string {
   return `${describeOperation(read)}${nodeAndTime && `, answered${nodeAndTime}`}`;
 }
 
-export function lostAppends(check: CheckResult): ViolationExplainer {
+export const lostAppends: ViolationExplainer = (check, operations) => {
   const { first, count } = detailsOf([check], 'durability')!.lost;
+  const find = finderOf(operations);
+  const texts = first.map(({ key, element }) => `${displayValue(element)} in ${key}`);
+  const writes = groupByNode(
+    first.map(({ op }) => ({ invocationIndex: op, completionIndex: find(op).end, node: find(op).node })),
+  );
+  const whole = count > first.length ? `the first ${first.length}` : 'them';
+  const { key, element, read, reads } = first[0]!;
+  const readsText =
+    reads === 1 ? `the final read of ${key}` : `all ${reads} final reads of ${key}, the last of which is`;
   return {
-    explain(operations) {
-      const find = finderOf(operations);
-      const texts = first.map(({ key, element }) => `${displayValue(element)} in ${key}`);
-      const writes = groupByNode(
-        first.map(({ op }) => ({ invocationIndex: op, completionIndex: find(op).end, node: find(op).node })),
-      );
-      const whole = count > first.length ? `the first ${first.length}` : 'them';
-      const { key, element, read, reads } = first[0]!;
-      const readsText =
-        reads === 1 ? `the final read of ${key}` : `all ${reads} final reads of ${key}, the last of which is`;
-      return {
-        pattern: 'lost append',
-        sentences: [
-          lossSentence('acknowledged append', texts, count),
-          ...writes.map((group) => acknowledgementSentence(group, find, count, whole)),
-          `${displayValue(element)} is missing from ${readsText}${reads === 1 ? ',' : ''} ${describeResponse(find(read))}.`,
-        ],
-        citedOperations: operations,
-        isLoss: true,
-      };
-    },
+    pattern: 'lost append',
+    sentences: [
+      lossSentence('acknowledged append', texts, count),
+      ...writes.map((group) => acknowledgementSentence(group, find, count, whole)),
+      `${displayValue(element)} is missing from ${readsText}${reads === 1 ? ',' : ''} ${describeResponse(find(read))}.`,
+    ],
+    citedOperations: operations,
+    isLoss: true,
   };
-}
+};

@@ -2,16 +2,15 @@
 import { detailsOf } from '../../../../checkers/details.ts';
 import { formatLogLine } from '../../../../checkers/run/crashes/log-lines.ts';
 import { ruleWaitSentence, waitSentence } from '../../../../checkers/run/waited.ts';
-import type { CheckResult } from '../../../../checkers/types.ts';
 import { plural } from '../../../../history/wording.ts';
 import { displayValue } from '../value.ts';
-import { explainerOf } from './convergence.ts';
+import { explanationOfRun } from './convergence.ts';
 import type { ViolationExplainer } from './topic.ts';
 
-export function settledStateExplainer(check: CheckResult): ViolationExplainer {
+export const settledStateExplainer: ViolationExplainer = (check) => {
   const { rules, waited } = detailsOf([check], 'settled-state')!;
   const { name, count, rows } = rules.find((rule) => rule.count > 0)!;
-  return explainerOf(
+  return explanationOfRun(
     true,
     'broken rule',
     [],
@@ -20,12 +19,12 @@ export function settledStateExplainer(check: CheckResult): ViolationExplainer {
     ],
     { advice: [ruleWaitSentence(waited)] },
   );
-}
+};
 
-export function unappliedWriteExplainer(check: CheckResult): ViolationExplainer {
+export const unappliedWriteExplainer: ViolationExplainer = (check) => {
   const { unapplied } = detailsOf([check], 'recovery') ?? {};
   const kind = 'write not applied';
-  return explainerOf(
+  return explanationOfRun(
     unapplied !== undefined && check.anomalies?.[0]?.kind === kind,
     kind,
     [],
@@ -34,4 +33,4 @@ export function unappliedWriteExplainer(check: CheckResult): ViolationExplainer 
     ],
     unapplied && { advice: [waitSentence(unapplied.waited)] },
   );
-}
+};

@@ -1,10 +1,10 @@
-/** The interface between a checker's explanation and the pass over the history. */
+/** What the explainers of the checks have in common. */
 import type { ObservedOperation } from '../../../../checkers/observed.ts';
 import { formatCompletionTime, describeOperation, type ViolationText } from '../phrases.ts';
 import type { ProofPeriod, Scene } from '../../story/facts.ts';
 import { isSameValue } from '../../../../checkers/identity.ts';
 import { displayValue } from '../value.ts';
-import type { Op } from '../../../../history/op.ts';
+import type { CheckResult } from '../../../../checkers/types.ts';
 
 export interface CheckExplanation extends ViolationText {
   /** The operations that the sentences cite. Faults between the first and the last of them are reported. */
@@ -12,27 +12,17 @@ export interface CheckExplanation extends ViolationText {
   readonly isLoss?: boolean;
   /** True if a read has returned a lost element earlier, so that it is no unfinished work. */
   readonly wasPresent?: boolean;
-  /** True if the add of a lost element ran concurrently with a successful add, which may have overwritten the element. */
-  readonly wasContended?: boolean;
   /** Replaces the op indexes and nodes of `citedOperations`, for an account that cites no client operations. */
   readonly span?: Omit<Scene, 'faults'>;
   /** Replaces the times of `citedOperations`. */
   readonly period?: ProofPeriod;
 }
 
-export interface ViolationExplainer {
-  /**
-   * Called as each operation ends. Returns the operation to retain, if any. `completion` is an op index. By default, those
-   * of the check's proof are retained.
-   */
-  retain?(operation: ObservedOperation, completion: number | undefined): ObservedOperation | undefined;
-  /** Called as each operation ends, to collect advice. */
-  notice?(operation: ObservedOperation): void;
-  /** Called with each op that is not a client's. */
-  observe?(op: Op): void;
-  /** Builds the explanation from `operations`, the retained operations in invocation order. */
-  explain(operations: readonly ObservedOperation[]): CheckExplanation | undefined;
-}
+/** Puts a check's proof into words. It is given only the operations that the proof cites, in the order of their invocations. */
+export type ViolationExplainer = (
+  check: CheckResult,
+  operations: readonly ObservedOperation[],
+) => CheckExplanation | undefined;
 
 /** Returns a function that finds a cited operation by its invocation. */
 export const finderOf =

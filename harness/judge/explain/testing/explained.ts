@@ -1,7 +1,10 @@
 /** Test helpers that check a small history with the real checker and return the explanation. */
 import type { ModelOptions } from 'porcupine-ts';
+import { detailsOf } from '../../../../checkers/details.ts';
 import { LinearizabilityChecker } from '../../../../checkers/linearizable/linearizable.ts';
 import { createModelByName } from '../../../../checkers/linearizable/models.ts';
+import { ReasonFinder } from '../../../../checkers/linearizable/reasons/finder.ts';
+import type { CheckResult } from '../../../../checkers/types.ts';
 import type { Json, Op, OpType } from '../../../../history/op.ts';
 import type { Explanation } from '../index.ts';
 import { Explainer } from '../linearizable.ts';
@@ -47,4 +50,13 @@ export async function explainHistory(
   for (const op of ops) explainer?.push(op);
   const { topics: _, ...explanation } = explainer?.finish() ?? {};
   return explainer && (explanation as Explanation);
+}
+
+/** Returns a copy of a result of `linearizable` whose reasons come from `ops`, with `contextSize` operations around each violation. */
+export function withReasonsFrom(ops: readonly Op[], result: CheckResult, contextSize: number): CheckResult {
+  const copy = structuredClone(result);
+  const finder = new ReasonFinder(detailsOf([copy], 'linearizable')!, contextSize);
+  for (const op of ops) finder.push(op);
+  finder.finish();
+  return copy;
 }

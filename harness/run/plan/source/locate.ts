@@ -51,10 +51,14 @@ export async function withSourceLines(
   const places = (await locateTargets(run, targets)) ?? [];
 
   // The code that took a lost write says more than the read that misses it.
-  const isLostWrite = (target: SourceTarget): boolean =>
-    /\blost\b/.test(explanation.pattern) && target.kind === 'operation' && isWriteOp(target.invocation);
+  const writes = targets
+    .filter((target) => target.kind === 'operation')
+    .filter(({ invocation }) => isWriteOp(invocation));
+  const lostWrite = /\blost\b/.test(explanation.pattern)
+    ? (writes.find(({ isLost }) => isLost) ?? writes[0])
+    : undefined;
   const known = places.filter((place) => place.facts.length > 0);
-  const place = known.find((one) => isLostWrite(targets[places.indexOf(one)]!)) ?? known[0];
+  const place = known.find((one) => targets[places.indexOf(one)] === lostWrite) ?? known[0];
   const lostCall = [place, ...known]
     .flatMap((one) => one?.facts ?? [])
     .find(({ kind }) => kind === 'lost call');

@@ -1,4 +1,5 @@
 /** Chooses the events of a failed simulation whose code is worth showing. */
+import { operationsOfProof } from '../../../../checkers/proofs.ts';
 import { isClientOp, type Op } from '../../../../history/op.ts';
 import { readHistory } from '../../../../history/reader.ts';
 import { evidenceOf, type Evidence } from '../../../judge/explain/evidence.ts';
@@ -9,7 +10,7 @@ import type { RunVerdict } from '../../../store/verdict.ts';
 const MAX_OPERATIONS = 3;
 
 export type SourceTarget =
-  | { readonly kind: 'operation'; readonly invocation: Op }
+  | { readonly kind: 'operation'; readonly invocation: Op; readonly isLost?: true }
   /** The turn that led to an entry of the host: a broken invariant or the end of a node. */
   | { readonly kind: 'entry'; readonly entry: Op }
   /** The first turn with code of the user's from this time on, in ns. */
@@ -24,14 +25,18 @@ export function targetsOf(
   if (finding === undefined) return [];
 
   const { checker, kind } = finding;
-  if (checker !== 'invariants' && checker !== 'nodes')
-    return citedOperations(
-      history,
-      evidenceOf(
-        checks.filter((check) => check.checker === checker),
-        explanation,
-      ),
+  if (checker !== 'invariants' && checker !== 'nodes') {
+    const own = checks.filter((check) => check.checker === checker);
+    const { indexes, values } = evidenceOf(own, explanation);
+    const { lost } = operationsOfProof(own[0]!);
+    const targets = citedOperations(history, {
+      indexes: lost === undefined ? indexes : indexes.toSpliced(1, 0, lost),
+      values,
+    });
+    return targets.map((one) =>
+      one.kind === 'operation' && one.invocation.index === lost ? { ...one, isLost: true } : one,
     );
+  }
 
   for (const entry of readHistory(history)) {
     const isCause =

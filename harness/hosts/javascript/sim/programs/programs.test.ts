@@ -202,6 +202,39 @@ seed: 1`;
   );
 });
 
+test('a lost write is traced to its own code, and not to that of the write that survived', async () => {
+  const server = `import { createServer } from 'node:http';
+    import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+    let value = existsSync('value') ? readFileSync('value', 'utf8') : '';
+    function create(first) { writeFileSync('value', (value = first)); }
+    function replace(next) { value = next; }
+    createServer(({ method, url }, response) => {
+      if (method === 'PUT') (value === '' ? create : replace)(url.slice(1));
+      response.end(value);
+    }).listen(8080);`;
+  const plan = `system:
+  nodes: 1
+  command: node server.mjs
+  client:
+    http: 8080
+    get: { do: 'GET /', ok: { 200: text } }
+    put: { do: 'PUT /{value}', ok: 200 }
+workload:
+  name: kv
+  operations:
+    - { at: 0s, client: 0, f: put, key: k1, value: a }
+    - { at: 100ms, client: 0, f: put, key: k1, value: b }
+nemesis: [{ fault: crash, after: 300ms, for: 100ms, every: 60s }]
+time: 1s
+host: sim
+seed: 1`;
+  const { output } = await project({ 'server.mjs': server, 'plan.yaml': plan }).run();
+
+  expect(output.replaceAll(/\s+/g, ' ')).toMatch(
+    /lost write .* handled the put [^,]*, which called replace\(\)/,
+  );
+});
+
 test('the path of a request continues after a timer and a call on files, and omits minified code', async () => {
   const server = `import { createServer } from 'node:http';
     import { writeFile } from 'node:fs/promises';

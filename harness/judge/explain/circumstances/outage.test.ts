@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { AvailabilityChecker } from '../../../../checkers/run/availability.ts';
+import { FaultLog } from '../../../../checkers/run/faults.ts';
 import { parseOps } from '../../../../checkers/testing/ops.ts';
-import { outageExplainer } from './outage.ts';
+import { outageCircumstances } from './outage.ts';
 
 const put = (time: number, type: string): string => `
   ${time} 0 invoke put
@@ -18,9 +19,11 @@ test('an outage involves the fault that came after the last successful write', (
   const checker = new AvailabilityChecker({ cluster: { kinds: [['n1', 'n2', 'n3']] }, limit: 5000 });
   for (const op of history) checker.push(op);
 
-  const explainer = outageExplainer(checker.finish());
-  for (const op of history) explainer.observe!(op);
-  explainer.notice!({ op: 0, f: 'put', outcome: 'ok', completed: 110e6 } as never);
-  const involved = explainer.explain([])!.span!.involved!.map((index) => history[index]!.f);
+  const collector = outageCircumstances(checker.finish())!;
+  const log = new FaultLog();
+  for (const op of history) log.push(op);
+  collector.notice!({ op: 0, f: 'put', outcome: 'ok', completed: 110e6 } as never);
+  const faults = collector.facts(log.faults).flatMap((fact) => (fact.kind === 'outage' ? fact.faults : []));
+  const involved = faults.map(({ index }) => history[index]!.f);
   expect(new Set(involved)).toEqual(new Set(['pause.start', 'move.start']));
 });

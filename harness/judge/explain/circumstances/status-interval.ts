@@ -5,8 +5,9 @@
 import { dirname, join } from 'node:path';
 import { violationDetailsOf } from '../../../../checkers/details.ts';
 import type { CitedObservation } from '../../../../checkers/invariants/status/observation.ts';
+import { brokenInvariantOf } from '../../../../checkers/proofs.ts';
 import { formatLogLine } from '../../../../checkers/run/crashes/log-lines.ts';
-import { getOwnProperty, isObject, listAt, unwrapTag } from '../../../../history/json.ts';
+import { getOwnProperty, isObject, unwrapTag } from '../../../../history/json.ts';
 import { jsonText } from '../../../../history/numbers.ts';
 import type { Json, Op } from '../../../../history/op.ts';
 import { elideMiddle } from '../../../../platform/text/text.ts';
@@ -44,12 +45,9 @@ export class StatusInterval {
     check: Parameters<typeof violationDetailsOf>[0][number],
     name?: string,
   ): StatusInterval | undefined {
-    const [broken] = (violationDetailsOf([check], 'invariants')?.invariants ?? [])
-      .filter((invariant) => (name ?? invariant.name) === invariant.name)
-      .flatMap((invariant) => invariant.broken ?? [])
-      .sort((a, b) => a.index - b.index);
-    const observations = listAt(broken?.evidence, 'observations') as readonly CitedObservation[];
-    if (observations[0]?.fields === undefined) return undefined;
+    const { observations = [] } =
+      brokenInvariantOf({ details: violationDetailsOf([check], 'invariants') }, name) ?? {};
+    if (observations.length === 0) return undefined;
     return new StatusInterval(observations.toSorted((a, b) => a.index - b.index));
   }
 
