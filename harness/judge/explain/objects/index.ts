@@ -1,6 +1,7 @@
 /** Puts a counterexample and its reason into words. It is given nothing else, so it can cite only what the proof holds. */
 import type { CounterexampleDetails } from '../../../../checkers/linearizable/details.ts';
 import type { Reason } from '../../../../checkers/linearizable/reasons/reason.ts';
+import { indicesInText } from '../../../../checkers/named-operations.ts';
 import type { Facts } from '../../story/facts.ts';
 import { contextRowOf } from '../context-rows.ts';
 import {
@@ -39,15 +40,14 @@ export function explainReason(
   const { description } = table.find(({ invoke }) => invoke === blocked)!;
   const result =
     describeResult(model, failing, at) ?? `process ${failing.process} got the result ${description}${at}`;
+  const sentences = [
+    `${prefix}${result} (op ${blocked}).`,
+    ...claims.flatMap((one) => WORDS[one.is](one as never, cast)),
+  ];
+  // The words for several equal operations count them, and name none.
+  const named = sentences.flatMap(indicesInText);
   const context = cited
-    .filter(({ op }) => !table.some(({ invoke }) => invoke === op))
+    .filter(({ op }) => named.includes(op) && !table.some(({ invoke }) => invoke === op))
     .map((one) => contextRowOf(one, model));
-  return {
-    pattern,
-    sentences: [
-      `${prefix}${result} (op ${blocked}).`,
-      ...claims.flatMap((one) => WORDS[one.is](one as never, cast)),
-    ],
-    ...(context.length > 0 && { context }),
-  };
+  return { pattern, sentences, ...(context.length > 0 && { context }) };
 }
