@@ -60,7 +60,7 @@ export interface Architecture {
     /** The description of each feature of the processor, by its name in `/proc/cpuinfo`. */
     readonly features: Readonly<Record<string, string>>;
   };
-  /** The features that programs are not told of, because their instructions give other results in each run. */
+  /** The features that programs are not told of, because their instructions must be emulated. */
   readonly hiddenFeatures: {
     /** As in `/proc/cpuinfo`. */
     readonly names: readonly string[];
