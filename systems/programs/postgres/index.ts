@@ -98,10 +98,12 @@ const postgresServer: Server = {
     copiedOptions: [],
     user: 'postgres',
     stop: 'SIGINT', // on SIGTERM the server waits for its clients
-    async setup({ id, nodes, at, data }, run) {
+    async setup({ id, nodes, at, data, version }, run) {
       if (id === nodes[0]) {
         const words = ['-U', USER, '-A', 'trust', '-E', 'UTF8', '--locale=C', '-N'];
-        await run({ argv: ['initdb', '-D', `${data}/pg`, ...words] });
+        // A promotion fills and copies whole segments, and a run writes too little to begin a second one of 16 MB.
+        const segments = isAtLeast(version, '11') ? ['--wal-segsize=1'] : [];
+        await run({ argv: ['initdb', '-D', `${data}/pg`, ...words, ...segments] });
         return;
       }
       const [host, port] = at(nodes[0]!, POSTGRES_PORT).split(':') as [string, string];
@@ -182,6 +184,8 @@ function buildServerSettings({ id, nodes, at, address, data, options, version }:
     // Allow many connections: a client that times out leaves a backend process waiting for the standby.
     'max_connections=500',
     'shared_buffers=32MB',
+    // Each start opens and closes so many descriptors, to see whether it may.
+    'max_files_per_process=128',
     'max_prepared_transactions=100',
     // By default, a deadlock is detected only after a second, when the client has timed out.
     'deadlock_timeout=20ms',
