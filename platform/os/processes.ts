@@ -23,32 +23,39 @@ export function namespaceProcessLister(file: string): () => readonly number[] {
 
 export class Processes {
   readonly #findPids: () => readonly number[];
+  readonly #statesOf: (pid: number) => readonly string[];
 
-  constructor(find: () => readonly number[]) {
+  /** `statesOf` returns the state letters of a process's threads. */
+  constructor(find: () => readonly number[], statesOf = readThreadStates) {
     this.#findPids = find;
+    this.#statesOf = statesOf;
   }
 
   /** Returns the running and stopped processes, excluding zombies. */
   list(): readonly number[] {
-    return this.#findPids().filter((pid) => !areAllThreadsInStates(pid, ENDED_STATES));
+    return this.#findPids().filter((pid) => !this.#areAllThreadsIn(pid, ENDED_STATES));
   }
 
   filter(isKept: (pid: number) => boolean): Processes {
-    return new Processes(() => this.#findPids().filter(isKept));
+    return new Processes(() => this.#findPids().filter(isKept), this.#statesOf);
   }
 
   /** Resolves when every thread of every process has stopped. */
   stop(): Promise<void> {
-    return this.#signalUntilDone('SIGSTOP', (pid) => areAllThreadsInStates(pid, STOPPED_STATES));
+    return this.#signalUntilDone('SIGSTOP', (pid) => this.#areAllThreadsIn(pid, STOPPED_STATES));
   }
 
   resume(): Promise<void> {
-    return this.#signalUntilDone('SIGCONT', (pid) => !readThreadStates(pid).includes('T'));
+    return this.#signalUntilDone('SIGCONT', (pid) => !this.#statesOf(pid).includes('T'));
   }
 
   /** Kills all processes and resolves when none is left. */
   kill(): Promise<void> {
-    return this.#signalUntilDone('SIGKILL', (pid) => areAllThreadsInStates(pid, ENDED_STATES));
+    return this.#signalUntilDone('SIGKILL', (pid) => this.#areAllThreadsIn(pid, ENDED_STATES));
+  }
+
+  #areAllThreadsIn(pid: number, states: string): boolean {
+    return this.#statesOf(pid).every((state) => states.includes(state));
   }
 
   /** Repeats the signal until it has taken effect on every process, because processes may fork meanwhile. */
@@ -74,10 +81,6 @@ function sendSignal(pid: number, signal: NodeJS.Signals): void {
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error; // ESRCH: the process has already exited
   }
-}
-
-function areAllThreadsInStates(pid: number, states: string): boolean {
-  return readThreadStates(pid).every((state) => states.includes(state));
 }
 
 function namespaceOf(pid: string): string | undefined {

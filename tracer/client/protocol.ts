@@ -218,6 +218,8 @@ export interface TracerControl {
   /** Starts the log of the requests between nodes, or returns what it has so far. */
   logRequests(): RequestLogContents;
   processesOf(node: string): readonly number[];
+  /** Returns the state letters of a process's threads. Reading them from `/proc` would stop the driver four times for each. */
+  threadStates(pid: number): readonly string[];
   /** Notes the writes to the driver's open file `fd`, and changes the file `bell` when they should be read. */
   followOutput(fd: number, bell: string, patterns: readonly string[]): void;
   /** Covers a folder with an empty one. */

@@ -1,6 +1,7 @@
 /** Answers the driver's requests (`TracerControl`). */
 import { lchownSync, lstatSync } from 'node:fs';
 import { copyTree } from '../../platform/os/copy-tree.ts';
+import { readThreadStates } from '../../platform/os/process-table.ts';
 import { CLIENTS } from '../../nemesis/host.ts';
 import type { FileOperation } from '../../nemesis/moments/moment.ts';
 import { flipStoredBit } from '../../platform/disk/flip.ts';
@@ -92,6 +93,11 @@ function createControlMethods(
     },
     processesOf: (node) =>
       [...threads.processes.values()].filter(({ group }) => group.name === node).map(({ id }) => id),
+    threadStates(id) {
+      const pid = threads.ids.real(id);
+      const living = threads.processes.get(pid)?.isStopped === true ? 'T' : 'S';
+      return readThreadStates(pid).map((state) => (state === 'Z' ? state : living));
+    },
     followOutput: (fd, bell, patterns) =>
       world.outputs.follow(world.root!.descriptors.get(fd)!, mounts.realPath(bell), patterns),
     mountEmpty: (folder) => void mounts.mountEmpty(folder, 0o755),

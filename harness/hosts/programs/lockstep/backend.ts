@@ -82,7 +82,10 @@ export class LockstepBackend extends SandboxedNodes implements Backend {
 
   sandboxOf(node: NodeId): NodeSandbox {
     return {
-      processes: new Processes(() => request('processesOf', node)),
+      processes: new Processes(
+        () => request('processesOf', node),
+        (pid) => request('threadStates', pid),
+      ),
       commandPrefix: [],
       onSpawned: () => undefined,
       batchOutput: (name, fd, patterns) =>
