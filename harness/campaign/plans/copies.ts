@@ -13,21 +13,17 @@ const MAX_TESTED_FAILURES = 5;
 /** `onRefused` gets each reason against a copy once. The time of a trial counts as the start of the seed that needed it. */
 export function withCopyTrials(runner: PlanSubject, onRefused: (reason: string) => void): PlanSubject {
   /** By configuration. */
-  const trials = new Map<string, Promise<boolean>>();
+  const trials = new Map<string, Promise<string | undefined>>();
   const reasons = new Set<string>();
 
-  async function isCopyUsable(plan: Plan, signal: AbortSignal): Promise<boolean> {
-    const reason = await whyCopyFails(plan, async (trial) => {
+  const tryCopy = (plan: Plan, signal: AbortSignal): Promise<string | undefined> =>
+    whyCopyFails(plan, async (trial) => {
       const outcome = await runAside(runner, trial, signal);
       const isJudged = outcome.kind === 'judged' && outcome.fallback === undefined;
       return isJudged
         ? { verdict: outcome.verdict, caveats: outcome.caveats ?? [] }
         : { verdict: undefined, caveats: [] };
     });
-    if (reason !== undefined && !signal.aborted && !reasons.has(reason)) onRefused(reason);
-    if (reason !== undefined) reasons.add(reason);
-    return reason === undefined;
-  }
 
   return {
     async run(plan, signal) {
@@ -35,11 +31,17 @@ export function withCopyTrials(runner: PlanSubject, onRefused: (reason: string) 
 
       const key = JSON.stringify([plan.system, plan.workload.name]);
       const begin = performance.now();
-      const isUsable = await trials.getOrInsertComputed(key, () => isCopyUsable(plan, signal));
+      const reason = await trials.getOrInsertComputed(key, () => tryCopy(plan, signal));
+      const isUsable = reason === undefined;
       const trialCost: SeedCost = { ...NO_COST, ms: { ...NO_COST.ms, starting: performance.now() - begin } };
       const { fromCopy: _, ...fromNothing } = plan;
       const outcome = await runner.run(isUsable ? plan : fromNothing, signal);
       if (outcome.kind !== 'judged') return outcome;
+      // A mistake in the plan fails the trial too, and the note would distract from it.
+      if (!isUsable && outcome.verdict !== 'unknown' && !reasons.has(reason)) {
+        reasons.add(reason);
+        onRefused(reason);
+      }
       const cost = outcome.cost && { ...outcome.cost, ...addCost(outcome.cost, trialCost) };
       return { ...outcome, ...(cost && { cost }), fromCopy: isUsable };
     },
@@ -81,7 +83,8 @@ export async function withNeedOfCopy(
 
 /** Runs a plan that is no seed of the campaign, and removes its folder. */
 async function runAside(runner: PlanSubject, plan: Plan, signal: AbortSignal): Promise<SeedOutcome> {
-  const outcome = await runner.run(plan, signal);
+  // Later seeds would not record the blocks that this run has reached, and the campaign's coverage would lack them.
+  const outcome = await runner.run({ ...plan, explore: { ...plan.explore, coverage: false } }, signal);
   const folder = folderOf(outcome);
   if (folder !== undefined) rmSync(folder, { recursive: true, force: true });
   return outcome;

@@ -25,6 +25,7 @@ time: 10s`;
 function drawPlans({
   set = [] as string[],
   overhead = 100_000,
+  preparationSteps = undefined as number | undefined,
   count = 12,
   election = undefined as number | undefined,
 } = {}) {
@@ -38,7 +39,7 @@ function drawPlans({
     const { plan } = candidate;
     const steps = { starting: 0.7 * overhead, faults: 10 * totalTimeOf(plan), ending: 0.3 * overhead };
     budget.add(candidate, {
-      cost: { steps },
+      cost: { steps, preparationSteps },
       findings: [],
       fromCopy: plan.fromCopy,
     } as unknown as JudgedSeed);
@@ -95,11 +96,12 @@ test('a fault that excuses something is only in the last round', () => {
   expect(entriesOfRounds(some).filter(excuses)).toEqual([]);
 });
 
-test('the first seed and a few others start from nothing, unless the plan decides', () => {
+test('a few seeds start from nothing, the sooner the less that costs, unless the plan decides', () => {
   const fromNothing = (some: Plan[]) =>
     some.filter(({ fromCopy }) => fromCopy !== true).map(({ seed }) => seed);
   const seeds = fromNothing(drawPlans({ overhead: 5000, count: 40 }));
-  expect(seeds[0]).toBe(1);
+  expect(seeds[0]).toBe(2);
+  expect(fromNothing(drawPlans({ overhead: 5000, preparationSteps: 150_000 }))[0]).toBeGreaterThan(4);
   expect(seeds.length).toSatisfy((count) => count > 1 && count < 20);
   expect(fromNothing(drawPlans({ set: ['fromCopy=false'], count: 4 }))).toHaveLength(4);
 });

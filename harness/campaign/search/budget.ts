@@ -6,6 +6,7 @@ import { chance, drawChoice } from '../../plan/faults/draw.ts';
 import { randomStream } from '../../../nemesis/random.ts';
 import type { Plan } from '../../plan/index.ts';
 import { totalTimeOf } from '../../plan/rounds.ts';
+import { canHoldThreads } from '../../plan/schema/holds-field.ts';
 import type { ByPhase } from '../../run/plan/phases.ts';
 import type { JudgedSeed } from '../outcome.ts';
 import { allowsRounds, withRoomForRounds, withRounds, type RoundFilter } from '../space/rounds.ts';
@@ -13,7 +14,7 @@ import type { SearchSpace } from '../space/space.ts';
 import { median } from './pace.ts';
 import type { Candidate } from '../strategy.ts';
 
-/** Starting and ending should take at most a quarter of a seed. A step of the start costs more than others, so the aim is a fifth. */
+/** The work of a seed's earlier rounds, as a multiple of that of its start and its ending. Those then take less than a quarter. */
 const WORK_PER_OVERHEAD = 4;
 /** The work of a seed that the tracer does not count, such as checking its history, in steps. */
 const UNCOUNTED_STEPS = 10_000;
@@ -26,8 +27,10 @@ const UNMEASURED = { factor: 2, most: 20_000 } as const;
 /** A seed may take this many times the expected steps of its rounds. */
 const STEP_LIMIT_FACTOR = 4;
 const USUAL_STEPS_PER_MS = 20;
-/** The starts from nothing may take this share of all work. Besides, so many percent of the seeds always start that way. */
-const FROM_NOTHING = { share: 1 / 8, percent: 5 } as const;
+/** The starts from nothing may take this share of all work. So many percent of the seeds without faults at start-up ask for one. */
+const FROM_NOTHING = { share: 1 / 8, percent: 10 } as const;
+/** With several processors, a runtime takes up to twice as many steps. So many percent of the seeds with rounds get only one. */
+const ONE_PROCESSOR_PERCENT = 50;
 const MAX_SAMPLES = 9;
 
 /** The last round of a seed, and which rounds may precede it. */
@@ -42,12 +45,15 @@ export class Budget {
   readonly #rates: number[] = [];
   #work = 0;
   #workFromNothing = 0;
+  /** The work of the latest start from nothing. */
+  #setup: number | undefined;
 
   add({ plan }: Candidate, { cost, observed, findings, fromCopy }: JudgedSeed): void {
     if (cost === undefined) return;
     const { starting, faults, ending } = cost.steps ?? asSteps(cost.ms);
-    this.#work += starting + faults + ending;
+    this.#work += starting + faults + ending + UNCOUNTED_STEPS;
     if (!fromCopy) this.#workFromNothing += starting;
+    this.#setup = fromCopy ? (this.#setup ?? cost.preparationSteps ?? starting) : starting;
     // A finding ends the load early, and may prolong the ending.
     if (findings.length > 0) return;
 
@@ -56,7 +62,7 @@ export class Budget {
       begun > (plan.rounds?.length ?? 0)
         ? totalTimeOf(plan)
         : totalTimeOf({ rounds: plan.rounds!.slice(0, begun), time: 0 });
-    keepLatest(this.#overheads[fromCopy ? 'copy' : 'nothing'], starting + ending + UNCOUNTED_STEPS);
+    keepLatest(this.#overheads[fromCopy ? 'copy' : 'nothing'], starting + ending);
     if (time > 0) keepLatest(this.#rates, faults / time);
   }
 
@@ -71,16 +77,16 @@ export class Budget {
     return this.#withRounds(this.#withStart(candidate), fixedTime, isWanted);
   }
 
-  /** The first seed starts from nothing, and so do those with faults at start-up while that is affordable. */
+  /** A seed starts from nothing as soon as that is affordable. Later ones mostly do so for their faults at start-up. */
   #withStart(candidate: Candidate): Candidate {
     const { space, plan } = candidate;
     if (!space.mayCopy) return candidate;
-    const isDue =
-      plan.seed === space.base.seed ||
+    const isWanted =
+      plan.startup !== undefined ||
+      this.#workFromNothing === 0 ||
       chance(FROM_NOTHING.percent, randomStream(plan.seed, 'explore', 'start'));
-    const isAffordable = this.#workFromNothing <= FROM_NOTHING.share * this.#work;
-    if (isDue || plan.unsyncedStartup === true || (plan.startup !== undefined && isAffordable))
-      return candidate;
+    const isAffordable = this.#workFromNothing + (this.#setup ?? Infinity) <= FROM_NOTHING.share * this.#work;
+    if (plan.unsyncedStartup === true || (isWanted && isAffordable)) return candidate;
 
     const { startup: _, ...rest } = plan;
     const scenarios = plan.scenarios?.filter((name) => name !== 'startup');
@@ -94,8 +100,8 @@ export class Budget {
       candidate.plan.unsyncedStartup === true && candidate.space.base.unsyncedStartup !== true;
     if (!allowsRounds(candidate.space) || (isAboutStart && fixedTime === undefined)) return candidate;
     const rate = median(this.#rates);
-    const time = fixedTime ?? this.#timeOfRounds(candidate.plan, rate);
-    const { plan, ...rest } = withRounds(candidate, time, isWanted);
+    const time = fixedTime ?? this.#timeOfRounds(candidate, rate);
+    const { plan, ...rest } = withRounds(withProcessors(candidate), time, isWanted);
     if (plan.maxSteps === undefined || candidate.space.base.maxSteps !== undefined) return { ...rest, plan };
     const steps = Math.round(
       STEP_LIMIT_FACTOR * (rate ?? USUAL_STEPS_PER_MS) * (totalTimeOf(plan) - plan.time),
@@ -103,13 +109,26 @@ export class Budget {
     return { ...rest, plan: { ...plan, maxSteps: plan.maxSteps + steps } };
   }
 
-  #timeOfRounds({ fromCopy, time, enoughAfter = time }: Plan, rate: number | undefined): number {
+  #timeOfRounds({ space, plan }: Candidate, rate: number | undefined): number {
     const { copy, nothing } = this.#overheads;
-    const overhead = fromCopy ? (median(copy) ?? median(nothing)) : (median(nothing) ?? median(copy));
-    if (rate === undefined || overhead === undefined)
-      return Math.min(UNMEASURED.factor * enoughAfter, UNMEASURED.most);
-    return Math.min(WORK_PER_OVERHEAD * overhead, MAX_STEPS) / rate - enoughAfter;
+    const overhead = plan.fromCopy ? (median(copy) ?? median(nothing)) : (median(nothing) ?? median(copy));
+    const unmeasured = Math.min(UNMEASURED.factor * (plan.enoughAfter ?? plan.time), UNMEASURED.most);
+    if (rate === undefined || overhead === undefined) return unmeasured;
+
+    const timeFor = (work: number): number => Math.min(WORK_PER_OVERHEAD * work, MAX_STEPS) / rate;
+    // A procedure starts programs, and loading one takes no steps. So its rounds have uncounted work too.
+    return space.faults?.hasProcedures === true
+      ? Math.max(unmeasured, timeFor(overhead))
+      : timeFor(overhead + UNCOUNTED_STEPS);
   }
+}
+
+function withProcessors(candidate: Candidate): Candidate {
+  const { plan } = candidate;
+  const isOpen = plan.cpus === undefined && canHoldThreads(plan.host);
+  return isOpen && chance(ONE_PROCESSOR_PERCENT, randomStream(plan.seed, 'explore', 'processors'))
+    ? { ...candidate, plan: { ...plan, cpus: 1 } }
+    : candidate;
 }
 
 const asSteps = ({ starting, faults, ending }: ByPhase): ByPhase => ({

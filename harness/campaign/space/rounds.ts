@@ -11,6 +11,7 @@ import { isSimulator } from '../../hosts/registry.ts';
 import { chance, clamp, logUniform, roundToThreeDigits } from '../../plan/faults/draw.ts';
 import { MAX_ENTRIES, MAX_ROUNDS } from '../../plan/fields/fields.ts';
 import type { Plan } from '../../plan/index.ts';
+import type { Burst } from '../../plan/plan.ts';
 import { inRound, roundAlone, withOnlyRounds, type Round } from '../../plan/rounds.ts';
 import type { Candidate } from '../strategy.ts';
 import { faultEndTime } from './calm.ts';
@@ -23,16 +24,21 @@ import type { SearchSpace } from './space.ts';
 import { drawUsualVariation } from './variation.ts';
 
 /** The least pace of a round, in ms. The largest is that of the system. */
-const SHORTEST_PACE_MS = 5;
-/** So many rounds have the system's own pace, for which the scenarios are made. They take about half of the time. */
-const FULL_PACE_PERCENT = 8;
+const SHORTEST_PACE_MS = 20;
+/** The check that ends a round costs as much as several short faults, so a round has time for several. */
+const SHORTEST_ROUND_MS = 300;
+/** So many rounds have the system's own pace, for which the scenarios are made. They take about a quarter of the time. */
+const FULL_PACE_PERCENT = 5;
 /** The length of a round, in its paces. */
 const PACES = { min: 4, max: 10 } as const;
 /** The load goes on for up to this many ms after the faults of a round, because a node may answer wrongly just as it returns. */
 const TAIL_MS = 200;
-/** A short round raises its rate until it has this many operations. Without any, its faults would hit an idle system. */
-const FEWEST_OPERATIONS = 8;
-const MAX_RATE = 400;
+/**
+ * The operations of the shortest round. Without any, its faults would hit an idle system. They cost more than the faults do, so a
+ * round that is four times as long gets only twice as many.
+ */
+const OPERATIONS = { min: 6, max: 18 } as const;
+const MAX_BURST_OPERATIONS = 100;
 /** With a fault after a reply, all syncs of a run are slow. So only this share of the other seeds gets one. */
 const REPLY_MOMENT_PERCENT = 40;
 /** A fixed time leaves this many ms to the last round, if as many remain for the others. */
@@ -144,7 +150,7 @@ function drawRounds(candidate: Candidate, time: number, isWanted?: RoundFilter):
   let left = Math.floor(time);
   let room = MAX_ENTRIES - plan.nemesis.length;
   // The last draws fill the remaining time with rounds that are short enough.
-  for (let nth = 0; nth < MAX_ROUNDS && left >= SHORTEST_PACE_MS * PACES.min; nth++) {
+  for (let nth = 0; nth < MAX_ROUNDS && left >= SHORTEST_ROUND_MS; nth++) {
     const aim = nth === 0 && lacksFailoverTime(candidate) ? FAILOVER : undefined;
     const { round, entries: all } = drawRound(candidate, subSeed(plan.seed, `round ${nth}`), left, aim);
     const entries = all.filter((entry) => hasSlowSyncs || !waitsForReply(entry));
@@ -177,7 +183,7 @@ function drawRound(
   const paces = aim === undefined ? logUniform(PACES.min, PACES.max, random) : PACES.max;
   const length = hasProcedure
     ? base.time
-    : Math.min(longest, Math.ceil(scale * Math.max(usual, election) * paces));
+    : clamp(Math.ceil(scale * Math.max(usual, election) * paces), SHORTEST_ROUND_MS, longest);
   const variation = drawUsualVariation(
     {
       ...space,
@@ -190,7 +196,13 @@ function drawRound(
         ...faults!,
         pace: scale * usual,
         election: scale * election,
-        dense: { ...faults!.dense!, isEarlierRound: true, hasStartup: false, hasCalmPeriods: false },
+        dense: {
+          ...faults!.dense!,
+          isEarlierRound: true,
+          outlastsFailover: faultEndTime(length) > election,
+          hasStartup: false,
+          hasCalmPeriods: false,
+        },
       },
     },
     seed,
@@ -203,18 +215,26 @@ function drawRound(
     .filter((entry) => fitsRun(entry, { nodes: own.nodes, time: faultsEnd }))
     .map((entry) => withinLimits({ ...entry, timing: { ...entry.timing, until: faultsEnd } }, limits));
   const entries = [...kept.filter((entry) => fitsRun(entry, { nodes: own.nodes, time })), ...generated];
-  const rate = chosenFields.includes('rate')
-    ? variation.rate
-    : Math.max(variation.rate, roundToThreeDigits(clamp((1000 * FEWEST_OPERATIONS) / time, 0, MAX_RATE)));
+  const rate = chosenFields.includes('rate') ? variation.rate : drawRate(time, random);
   // The generator of the run makes only the functions of its own mix.
   const mix = aim === undefined ? variation.ops : base.workload.ops;
   const ops = Object.fromEntries(Object.keys(plan.workload.ops).map((f) => [f, mix[f] ?? 1]));
-  const burst = scale === 1 && variation.burst;
+  const burst = scale === 1 && variation.burst && shortened(variation.burst);
   return {
     round: { time, rate, ops, ...(burst && { burst }), scenarios: variation.scenarios ?? [] },
     entries: entries.filter((entry) => !mayExcuse(entry, plan)),
   };
 }
+
+function drawRate(time: number, random: Random): number {
+  const operations = logUniform(OPERATIONS.min, OPERATIONS.max, random) * Math.sqrt(time / SHORTEST_ROUND_MS);
+  return roundToThreeDigits((1000 * operations) / time);
+}
+
+const shortened = (burst: Burst): Burst => ({
+  ...burst,
+  for: Math.min(burst.for, Math.round((1000 * MAX_BURST_OPERATIONS) / burst.rate)),
+});
 
 /** Draws a scale from `least` to 1. A round that is four times as long is drawn half as often, or the long ones would take nearly all the time. */
 const drawShortScale = (least: number, random: Random): number =>

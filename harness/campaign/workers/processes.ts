@@ -113,6 +113,7 @@ export function createSeedProcessPool(options: ProcessesOptions): SeedProcessPoo
     const phases = new PhaseClock();
     const onEvent = (event: RunEvent): void => {
       if (event.kind === 'phase') phases.enter(event.phase, event.steps);
+      else if (event.kind === 'copied') phases.preparationSteps = event.steps;
       else if (event.kind === 'round') onRound();
       else follow(plan, event);
     };

@@ -62,6 +62,8 @@ interface DenseSpace {
   readonly hasCalmPeriods: boolean;
   /** Whether the faults are for one of the rounds that precede a seed's own. */
   readonly isEarlierRound?: boolean;
+  /** Whether that round is long enough for other nodes to take over from one. */
+  readonly outlastsFailover?: boolean;
   /** Whether the nodes of a JavaScript system have connections of their own. */
   readonly usesSockets?: boolean;
   /** Whether the nodes are the user's JavaScript, in a simulation. */

@@ -35,6 +35,8 @@ export type RunEvent =
   | { readonly kind: 'up'; readonly ms: number }
   /** The load or the ending begins. `steps` counts those of the tracer so far. */
   | { readonly kind: 'phase'; readonly phase: Phase; readonly steps?: number | undefined }
+  /** The run starts from a copy, whose preparation took so many of the tracer's steps. */
+  | { readonly kind: 'copied'; readonly steps: number | undefined }
   | { readonly kind: 'round'; readonly nth: number; readonly ms: number }
   | { readonly kind: 'first-op'; readonly ms: number }
   /** The first passes through a list of requests begin. */

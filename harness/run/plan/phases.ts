@@ -9,9 +9,12 @@ export interface PhaseCosts {
   readonly ms: ByPhase;
   /** The tracer's steps, which repeat. Absent on other hosts. */
   readonly steps?: ByPhase;
+  /** The steps that prepared the copy from which the run has started. */
+  readonly preparationSteps?: number | undefined;
 }
 
 export class PhaseClock {
+  preparationSteps: number | undefined;
   readonly #start = performance.now();
   readonly #entered = new Map<Phase, { readonly ms: number; readonly steps: number | undefined }>();
 
@@ -27,7 +30,7 @@ export class PhaseClock {
     };
     return {
       ms: split('ms', performance.now() - this.#start),
-      ...(steps !== undefined && { steps: split('steps', steps) }),
+      ...(steps !== undefined && { steps: split('steps', steps), preparationSteps: this.preparationSteps }),
     };
   }
 }

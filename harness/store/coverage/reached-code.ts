@@ -2,8 +2,8 @@
 import { z } from 'zod';
 import type { CoverageOptions, RunCoverage } from '../../../tracer/index.ts';
 
-/** A function is no longer recorded once this many seeds have entered it. Other blocks are recorded only once. */
-export const MAX_SEEDS_PER_FUNCTION = 10;
+/** So many seeds record a function, to learn whether it also runs without faults. Each record stops a thread, so other blocks get one. */
+export const MAX_SEEDS_PER_FUNCTION = 3;
 
 export interface ReachedBinary {
   readonly path: string;

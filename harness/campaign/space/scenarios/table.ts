@@ -114,7 +114,7 @@ export const MAIN_SCENARIOS: readonly Row[] = [
   row('periodic', 32, periodic, [(scene) => isDense(scene) || scene.space.program === undefined]),
   row('sparse', 8, sparse, []),
   row('one-away', 50, oneAway, [
-    has('isEarlierRound'),
+    has('outlastsFailover'),
     hasPeers,
     allows('partition', 'pause', 'crash', 'shutdown'),
   ]),

@@ -48,7 +48,7 @@ export async function unwindRunStacks(folder: string): Promise<readonly Dump[]> 
 
 const unwoundSignatures = new Set<string>();
 
-/** For a campaign: unwinds only the first run of this process with each set of findings. */
+/** For a campaign: unwinds only the first run of this process with each finding, or with no verdict. */
 export async function unwindStacksForNewFindings({
   folder,
   verdict,
@@ -56,8 +56,8 @@ export async function unwindStacksForNewFindings({
   readonly folder: string;
   readonly verdict: RunVerdict;
 }): Promise<void> {
-  const key = JSON.stringify([verdict.verdict, verdict.findings?.map(({ signature }) => signature)]);
-  if (unwoundSignatures.has(key) || readDumps(folder).length === 0) return;
-  unwoundSignatures.add(key);
+  const keys = [verdict.verdict, ...(verdict.findings ?? []).map(({ signature }) => signature)];
+  if (keys.every((key) => unwoundSignatures.has(key)) || readDumps(folder).length === 0) return;
+  for (const key of keys) unwoundSignatures.add(key);
   await unwindRunStacks(folder);
 }

@@ -7,6 +7,7 @@ import { chmodSync, existsSync, rmSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { isProgram } from '../../../../systems/program.ts';
 import { SetupError } from '../../../../platform/node/setup-error.ts';
+import { readSummary } from '../../../../tracer/index.ts';
 import type { Plan } from '../../../plan/index.ts';
 import { hasImages } from '../../../plan/system/fields/container-fields.ts';
 import { loadPlanSystem } from '../../../plan/system/system-of.ts';
@@ -67,6 +68,7 @@ export function createClusterCopyExecutor(runExecutor: RunExecutor): RunExecutor
         nodes: preparation.folder.nodes,
         isOfDependencies: plan.fromCopy !== true,
       } as const;
+      options.onEvent({ kind: 'copied', steps: readSummary(preparation.folder.path)?.steps });
       return await runExecutor(plan, folder, { ...options, copy });
     } finally {
       if (!isUsable) forgetPreparation(preparation);

@@ -192,6 +192,7 @@ function applyEvent(before: DashboardState, event: RunEvent): DashboardState {
       return addTimelineNote({ ...before, races }, event.ms, `✗ ${summaryOf(event.proof)}`, 'bad');
     }
     case 'phase':
+    case 'copied':
       return before;
     case 'round':
       return addTimelineNote(before, event.ms, `round ${event.nth}`);
