@@ -496,15 +496,18 @@ describe('a program whose seeds all fail', () => {
 
   test('still gets fewer of the faults that a second finding needs', () => {
     const restarts = ({ nemesis }: Plan): boolean => nemesis.some(({ fault }) => isRestart(fault));
-    const lateRestarts = (second: readonly (typeof SHALLOW)[]): number =>
-      searchedPlans('', 80, (plan) => ({
-        verdict: 'invalid',
-        findings: [SHALLOW, ...(restarts(plan) ? second : [])],
-      }))
-        .slice(10)
-        .filter(restarts).length;
-    const steered = lateRestarts([{ checker: 'set', kind: 'lost', summary: '' }]);
-    expect(steered).toBeLessThan(28);
+    const second = { checker: 'set', kind: 'lost', summary: '' };
+    const steered = searchedPlans('', 80, (plan) => ({
+      verdict: 'invalid',
+      findings: [SHALLOW, ...(restarts(plan) ? [second] : [])],
+    }))
+      .slice(10)
+      .filter(restarts).length;
+    const unlearned = new Search(buildTestSpace(), new Set());
+    const usual = Array.from({ length: 70 }, (_, nth) => unlearned.candidateFor(10 + nth).plan).filter(
+      restarts,
+    );
+    expect(steered).toBeLessThan(usual.length / 2);
     expect(steered).toBeGreaterThan(0);
   });
 });
