@@ -1,8 +1,15 @@
 /** Adds to each operation of a short conflict the updates that tie it to the others. */
 import { isList } from '../../history/json.ts';
+import type { ProcessId } from '../../history/op.ts';
 import { isSameValue } from '../identity.ts';
 import type { RecordedOperations } from '../linearizable/recorded-operations.ts';
-import type { ExplainedOperation } from './sequential.ts';
+
+export type ExplainedOperation = {
+  readonly invoke: number;
+  readonly process: ProcessId;
+  readonly key: string;
+  readonly description: string;
+};
 
 /** Operations are given by their invocation index. */
 export type ConflictOperation = ExplainedOperation & {

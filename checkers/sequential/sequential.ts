@@ -39,7 +39,7 @@ import { isUserModel } from '../user-model/user-model.ts';
 import { plural } from '../../history/wording.ts';
 import { decideAsTransactions } from './as-transactions.ts';
 import { ClientOrders } from './client-order.ts';
-import { withLinks, type ConflictOperation } from './conflict-links.ts';
+import { withLinks, type ConflictOperation, type ExplainedOperation } from './conflict-links.ts';
 
 export interface SequentialOptions {
   /** The total time limit in ms. Defaults to one minute. */
@@ -74,13 +74,6 @@ export type SequentialDetails = {
    * few were found in time. In a long history, the set may not be minimal.
    */
   readonly conflict: readonly ConflictOperation[] | null;
-};
-
-export type ExplainedOperation = {
-  readonly invoke: number;
-  readonly process: ProcessId;
-  readonly key: string;
-  readonly description: string;
 };
 
 export type BlockedOperation = ExplainedOperation & {
