@@ -41,8 +41,8 @@ export interface LastRound {
 
 export class Budget {
   readonly #overheads = { copy: [] as number[], nothing: [] as number[] };
-  /** The work of the load and the faults, for each planned ms. */
-  readonly #rates: number[] = [];
+  /** The work of the load and the faults, and their planned ms. Short rounds take more work per ms, so long seeds must count more. */
+  readonly #load = { work: 0, time: 0 };
   #work = 0;
   #workFromNothing = 0;
   /** The work of the latest start from nothing. */
@@ -63,7 +63,8 @@ export class Budget {
         ? totalTimeOf(plan)
         : totalTimeOf({ rounds: plan.rounds!.slice(0, begun), time: 0 });
     keepLatest(this.#overheads[fromCopy ? 'copy' : 'nothing'], starting + ending);
-    if (time > 0) keepLatest(this.#rates, faults / time);
+    this.#load.work += faults;
+    this.#load.time += time;
   }
 
   /** Calls `draw` for the last round of a seed, and adds its start and its earlier rounds. */
@@ -99,7 +100,7 @@ export class Budget {
     const isAboutStart =
       candidate.plan.unsyncedStartup === true && candidate.space.base.unsyncedStartup !== true;
     if (!allowsRounds(candidate.space) || (isAboutStart && fixedTime === undefined)) return candidate;
-    const rate = median(this.#rates);
+    const rate = this.#load.work > 0 && this.#load.time > 0 ? this.#load.work / this.#load.time : undefined;
     const time = fixedTime ?? this.#timeOfRounds(candidate, rate);
     const { plan, ...rest } = withRounds(withProcessors(candidate), time, isWanted);
     if (plan.maxSteps === undefined || candidate.space.base.maxSteps !== undefined) return { ...rest, plan };
