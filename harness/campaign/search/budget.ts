@@ -4,7 +4,6 @@
  */
 import { chance, drawChoice } from '../../plan/faults/draw.ts';
 import { randomStream } from '../../../nemesis/random.ts';
-import type { Plan } from '../../plan/index.ts';
 import { totalTimeOf } from '../../plan/rounds.ts';
 import { canHoldThreads } from '../../plan/schema/holds-field.ts';
 import type { ByPhase } from '../../run/plan/phases.ts';
