@@ -2,6 +2,7 @@
 import type { Caveat } from '../../../../checkers/caveats.ts';
 import { COPY_PART } from '../../../hosts/programs/nodes/cluster-copy.ts';
 import type { Plan } from '../../../plan/index.ts';
+import { inheritedVariablePatterns } from '../../../plan/inherited-variables.ts';
 import { whyNotCopied } from './from-copy.ts';
 
 /** Long enough for a restarted cluster to elect a leader and serve. */
@@ -59,6 +60,7 @@ function trialPlanOf(plan: Plan): Plan {
     ) as Plan),
     workload: { ...workload, rate: Math.min(workload.rate, TRIAL_RATE) },
     nemesis: [],
+    inherit: inheritedVariablePatterns(plan),
     time: TRIAL_MS,
     require: { okOps: 1, comparisons: false },
     expect: 'valid',

@@ -9,6 +9,7 @@ import { isProgram } from '../../../../systems/program.ts';
 import { SetupError } from '../../../../platform/node/setup-error.ts';
 import { readSummary } from '../../../../tracer/index.ts';
 import type { Plan } from '../../../plan/index.ts';
+import { inheritedVariablePatterns } from '../../../plan/inherited-variables.ts';
 import { hasImages } from '../../../plan/system/fields/container-fields.ts';
 import { loadPlanSystem } from '../../../plan/system/system-of.ts';
 import { RunFolder } from '../../../store/run-folder.ts';
@@ -97,6 +98,8 @@ async function preparationPlan(plan: Plan): Promise<Plan> {
     seeds: {},
     branches: [],
     nemesis: [],
+    // A replay gives the preparation the variables of the run, which depend on its procedures.
+    inherit: inheritedVariablePatterns(plan),
     traceFiles: false,
   };
 }
@@ -109,6 +112,7 @@ function getOrStartPreparation(runExecutor: RunExecutor, plan: Plan, options: Ru
     plan.host,
     plan.system,
     plan.date,
+    plan.inherit,
     plan.fromCopy,
     plan.privateLocalhost,
     isOwn,
