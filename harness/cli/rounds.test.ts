@@ -7,7 +7,7 @@ const { available } = await lockstepAvailability();
 
 /**
  * A register that forgets its value in a restart. `POST /replica` changes its role, on disk only in mode `saved`. If the mode is a
- * number, it keeps its value, but refuses requests for so many ms after a restart.
+ * number, it keeps its value, but refuses requests for so many ms after a restart. In mode `slow`, requests overlap.
  */
 const REGISTER = `
 import fs from 'node:fs';
@@ -26,7 +26,9 @@ createServer(({ method, url }, response) => {
     value = url.slice(1);
     if (Number(mode) > 0) fs.writeFileSync('value', value);
   }
-  response.end(JSON.stringify(url === '/status' ? { role } : value));
+  const body = JSON.stringify(url === '/status' ? { role } : value);
+  if (mode === 'slow') setTimeout(() => response.end(body), 30);
+  else response.end(body);
 }).listen(8080, ip);`;
 
 const CLIENT = {
@@ -88,6 +90,26 @@ describe.runIf(available)('rounds', { tags: ['deep'] }, () => {
     });
     const { all, exitCode: actual } = await faultline('run', 'plan.yaml');
     expect([actual, all.includes('availability  outage of')], all).toEqual([exitCode, exitCode === 1]);
+  });
+
+  test('writes that are still open when the wait after a round is over do not end the run', async () => {
+    const faultline = register({
+      mode: 'slow',
+      plan: {
+        seed: 1,
+        time: '1s',
+        enoughAfter: '900ms',
+        rounds: [{ time: '300ms' }],
+        nemesis: [
+          { fault: 'delay', links: 'clients', delay: '5ms', always: true, round: 1 },
+          { fault: 'pause', after: '300ms', every: '9s', for: '100ms' },
+        ],
+        workload: { name: 'kv', clients: 8, keys: 1, rate: '150/s', ops: { put: 3, get: 1 } },
+        require: { outage: '2s' },
+      },
+    });
+    const { all, exitCode } = await faultline('run', 'plan.yaml');
+    expect([exitCode, all.includes('2 faults observed')], all).toEqual([0, true]);
   });
 
   const explore = (faultline: ReturnType<typeof smallStore>, seeds: number) =>

@@ -175,17 +175,20 @@ function startOutageWatch(
 
   let served: AbortController | undefined;
   let longest = 0;
+  const hasRunEnough = (): boolean =>
+    timeline.now() >= (lastRoundStart() ?? Infinity) + (enoughAfter ?? Infinity);
   const push = watchOutages(plan, {
     leaderRole: system.leaderRole,
     onLengths(lengths) {
       longest = lengths.longest;
       onLiveEvent?.({ kind: 'outage', ...lengths, ms: timeline.now() });
     },
-    isLate: () =>
-      served !== undefined || timeline.now() >= (lastRoundStart() ?? Infinity) + (enoughAfter ?? Infinity),
-    // The op that has shown enough is still being recorded.
-    onEnough: () =>
-      served ? served.abort() : void (stops.hasEndedEarly() || timeline.setImmediate(stops.endEarly)),
+    isLate: () => served !== undefined || hasRunEnough(),
+    onEnough() {
+      if (served) return served.abort();
+      // A write from the wait after a round may succeed in the next round. The op that has shown enough is still being recorded.
+      if (hasRunEnough() && !stops.hasEndedEarly()) timeline.setImmediate(stops.endEarly);
+    },
   });
   return {
     push,
