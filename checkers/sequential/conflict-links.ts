@@ -15,7 +15,7 @@ export type ExplainedOperation = {
 export type ConflictOperation = ExplainedOperation & {
   /** The last acknowledged update of its process: on its key if the conflict has no other, or else on any key. */
   readonly after?: number;
-  /** The only operation that may have written the value that it read, or null if there is none. */
+  /** For a read: the one operation that can have written its result, or null if none can. */
   readonly writer?: number | null;
 };
 

@@ -13,7 +13,7 @@ import { isPlainRestart, traitsOfFault } from '../../../history/fault-traits.ts'
 export type FailedRestart = {
   /** The fault that brought the node down. */
   readonly fault: string;
-  /** The index of its start. */
+  /** The index of the op that started that fault. */
   readonly faultIndex: number;
   /** The times at which the fault and the restart were requested, in ns. */
   readonly faultTime: number;

@@ -58,7 +58,7 @@ export async function withLinearizableAnomalies<T extends CheckWithDetails>(
     (objects.get(undefined) ?? objects.get(op.key ?? ''))?.push(op);
   });
   const opsOf = (key: KeyDetails): readonly Op[] => objects.get(objectKeyOf(key, details))!;
-  /** Gives a later violation its reason. */
+  /** Classifies a violation that follows the first one of its key. The check has no reason for it. */
   const laterAnomaly = (key: KeyDetails, ops = opsOf(key)): Anomaly => {
     const finder = new ReasonFinder({ ...details, keys: [key] });
     for (const op of [...context, ...ops].sort((a, b) => a.index - b.index)) finder.push(op);

@@ -16,7 +16,7 @@ export const x86_64: Architecture = {
   name: 'x86-64',
   isExperimental: false,
   requirements: { linux: [5, 9], refusesOlderLinux: false, features: {} },
-  // Each read of the cycle counter stops the thread. Without a promise of its rate, programs read the virtual clock, which does not.
+  // Each read of the cycle counter stops the thread. Programs that find no `constant_tsc` use the cheaper virtual clock instead.
   hiddenFeatures: { names: ['rdrand', 'rdseed', 'rdpid', 'constant_tsc', 'nonstop_tsc'], bits: new Map() },
   elfMachine: 62,
   seccompId: 0xc000003e,

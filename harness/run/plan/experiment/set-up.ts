@@ -186,7 +186,8 @@ function startOutageWatch(
     isLate: () => served !== undefined || hasRunEnough(),
     onEnough() {
       if (served) return served.abort();
-      // A write from the wait after a round may succeed in the next round. The op that has shown enough is still being recorded.
+      // A write that began in the wait after an earlier round may complete later, and must not end the run.
+      // The end is deferred, because the write that causes it is still being recorded.
       if (hasRunEnough() && !stops.hasEndedEarly()) timeline.setImmediate(stops.endEarly);
     },
   });

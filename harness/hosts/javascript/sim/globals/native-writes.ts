@@ -13,7 +13,7 @@ import { guardedAddon, isAddonAllowed } from '../addon-guard.ts';
 
 /** The flags with which V8 writes logs, profiles and traces. Others, such as `--expose-gc`, write nothing. */
 const WRITING_FLAG = /log|prof|trace|redirect|dump|snapshot/;
-/** Older libraries ask for these. The others are the native halves of modules such as `node:fs`. */
+/** The modules of `process.binding` that older libraries need and that cannot bypass the simulator. */
 const PURE_BINDING = /^(buffer|config|constants|http_parser|natives|url|util|uv)$/;
 /** `module.constants.compileCacheStatus.DISABLED`. */
 const CACHE_DISABLED = 3;
