@@ -65,3 +65,24 @@ describe.runIf(available)('explore --moments', { tags: ['deep'] }, () => {
     expect(stdout).toContain('the first run showed');
   });
 });
+
+describe.runIf(available)('fromCopy', { tags: ['deep'] }, () => {
+  test('the preparation signs a request with the date that the server has', async () => {
+    const server = `require('http').createServer(({ headers }, response) => {
+      const today = new Date().toISOString().slice(0, 10).replaceAll('-', '');
+      if (!(headers['x-amz-date'] ?? today).startsWith(today)) response.statusCode = 403;
+      response.end('[]');
+    }).listen(8080, process.argv[1])`;
+    const faultline = smallStore({
+      plan: { ...PLAN, fromCopy: true, workload: { name: 'set', keys: 1, rate: '20/s', ops: { read: 1 } } },
+      system: {
+        command: [process.execPath, '-e', server, '{ip}'],
+        prepare: { http: 'PUT :8080/bucket', aws: { service: 's3', accessKey: 'a', secretKey: 'b' } },
+      },
+    });
+    const { all } = await faultline('run', 'plan.yaml', '--host', 'lockstep', '--seed', '1');
+
+    expect(all).not.toContain('403');
+    expect(all).toMatch(/ \d+ operations/);
+  });
+});

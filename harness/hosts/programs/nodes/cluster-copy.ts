@@ -1,7 +1,5 @@
 /** How a host takes part in a plan with `fromCopy`: it either prepares the data folders or starts from a copy of them. */
 import type { Program } from '../../../../systems/program.ts';
-import type { Backend } from './backend.ts';
-import type { ProgramNode } from './program-node.ts';
 
 export type ClusterCopy =
   /** Starts the cluster and shuts it down again. */
@@ -17,9 +15,6 @@ export type ClusterCopy =
 /** The `part` of the caveat which says that a cluster differs from the one that it is a copy of. */
 export const COPY_PART = 'copy';
 
-/** How far the clocks of a saved cluster are behind a virtual clock, in ms. Longer than any startup. */
-const BACKDATING_MS = 3_600_000;
-
 /** Returns which hooks of the program a start calls. Between them, saving and restoring call each hook once. */
 export function startupSteps(
   { copied }: Program,
@@ -28,11 +23,4 @@ export function startupSteps(
   if (copy?.isOfDependencies === true) return { settle: true, prepare: true };
   const prepares = copied === 'before-prepare' ? 'restore' : 'save';
   return { settle: copy?.kind !== 'restore', prepare: copy === undefined || copy.kind === prepares };
-}
-
-/** A virtual clock starts at the same time in every run, so without this, restored data would come from the future. */
-export async function backdateFiles(nodes: readonly ProgramNode[], backend: Backend): Promise<void> {
-  for (const { id, clockAndDisk } of nodes)
-    if (backend.sandboxOf(id).clock !== undefined)
-      await clockAndDisk.setClockSkew({ offset: -BACKDATING_MS, rate: 1 });
 }

@@ -190,7 +190,6 @@ class ProgramHost implements Host {
     this.#backend.loopbacks?.open(reachable.map(({ id }) => id));
     const started = startCluster(this.#options, {
       host: this,
-      backend: this.#backend,
       nodes,
       readiness: this.#readiness,
       env,

@@ -4,8 +4,7 @@ import { ProgramSetupError } from '../../../../platform/node/setup-error.ts';
 import type { NodeId } from '../../../../systems/contract.ts';
 import type { ProgramEnv, RunOn } from '../../../../systems/program.ts';
 import type { Host } from '../../host.ts';
-import type { Backend } from './backend.ts';
-import { backdateFiles, COPY_PART, startupSteps } from './cluster-copy.ts';
+import { COPY_PART, startupSteps } from './cluster-copy.ts';
 import { awaitSavedShape, saveShape } from './cluster-shape.ts';
 import type { ProgramHostOptions } from './host-options.ts';
 import type { ProgramNode } from './program-node.ts';
@@ -14,7 +13,6 @@ import { startInOrder } from './start-order.ts';
 
 interface Cluster {
   readonly host: Host;
-  readonly backend: Backend;
   readonly nodes: readonly ProgramNode[];
   readonly readiness: Readiness;
   readonly env: ProgramEnv;
@@ -33,9 +31,8 @@ export async function startCluster(
     copy,
     runStartupPhase = (_phase, _host, work) => work(),
   }: ProgramHostOptions,
-  { host, backend, nodes, readiness, env, clientNodes, runOn, runJob }: Cluster,
+  { host, nodes, readiness, env, clientNodes, runOn, runJob }: Cluster,
 ): Promise<void> {
-  if (copy?.kind === 'save') await backdateFiles(nodes, backend);
   if (copy?.kind === 'save' && copy.isOfDependencies === true) {
     for (const node of nodes) if (node.program.dependency !== undefined) await node.setUp();
     return;

@@ -6,6 +6,7 @@ import type { SandboxProcess } from '../../../hosts/definition.ts';
 import { sandboxEnvironment } from '../../../../platform/sandbox/enter.ts';
 import { withoutRedirectingVariables } from '../../../../platform/sandbox/environment.ts';
 import { MAX_OUTPUT_BYTES } from '../../../../platform/os/output-limit.ts';
+import { EPOCH } from '../../../../tracer/index.ts';
 import { resolveExecutionMode } from '../../../hosts/execution.ts';
 import { hosts } from '../../../hosts/registry.ts';
 import {
@@ -36,6 +37,11 @@ import { appendLines } from '../../../store/writer/files.ts';
 const OUTPUT_TAIL_CHARS = 20_000;
 /** Time in ms for the sandbox to exit after an interrupt. Needed if a client module is stuck in an endless loop. */
 const END_TIMEOUT_MS = 15_000;
+/**
+ * A copy is prepared this much before the start of a virtual clock, or its data would come from the future. The clients' clock
+ * moves too, because servers refuse a signature or a token from another time.
+ */
+const BACKDATING_SECONDS = 3600;
 
 export const sandboxExecutor: RunExecutor = async (plan, folder, options) => {
   const { signal, schedule, onEvent } = options;
@@ -140,7 +146,7 @@ async function startSandboxFor(
       isReusable,
       alias,
       referenceTime,
-      startTime,
+      startTime: options.copy?.kind === 'save' ? (startTime ?? EPOCH) - BACKDATING_SECONDS : startTime,
       tools,
       covers,
     },
