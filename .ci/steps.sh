@@ -113,8 +113,8 @@ guards() {
   bash "$shared/guards/try.sh" setup-fails header client-throws client-exits see-again report-link long-run no-write \
     postgres-failed-sync sync-all cas-in-body reset timed-wait chatter files-on-full-disk proxy-variable silent-redis
 }
-# These cases expect a pass with a warning or a forgiven 500, or a finding of a rule that is stricter than Raft.
-SUPERSEDED='role-capitalized times-after-two-weeks node-returns-invariants profiles signup'
+# These cases expect a pass with a warning, a forgiven 500 or a timeout without a fault, or a finding of a rule that is stricter than Raft.
+SUPERSEDED='control-slow-request role-capitalized times-after-two-weeks node-returns-invariants profiles signup'
 cases() {
   local topic status=0
   local -x SKIP=$SUPERSEDED

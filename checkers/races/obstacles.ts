@@ -1,5 +1,6 @@
 /** The reasons why the trials of a scenario cannot decide it, each with the next step. */
 import type { OwnCaveat } from '../caveats.ts';
+import { isOpenReply, OPEN_REPLY_REMEDY } from '../run/error-kind.ts';
 import {
   exchangesAt,
   labelOf,
@@ -197,12 +198,12 @@ export function openReplyObstacle({ steps }: Scenario, { exchanges }: Trial): Ob
   if (step < 0) return undefined;
   return {
     reason: `${labelOf(steps[step]!)} cannot be compared: ${exchanges[step]!.completion.error}`,
-    remedy: 'read the same data with a request whose reply ends',
+    remedy: OPEN_REPLY_REMEDY,
   };
 }
 
 export const staysOpen = (exchange: Exchange | undefined): boolean =>
-  exchange?.completion.error?.startsWith('the reply stayed open') === true;
+  exchange !== undefined && isOpenReply(exchange.completion);
 
 /** `trial` is a reference that has failed after the races. */
 export function damageObstacle(scenario: Scenario, trial: Trial): Obstacle {

@@ -37,6 +37,12 @@ export function isProgrammingError({ error = '', failure }: Failed): boolean {
   return IS_PROGRAMMING_CLASS.test(failure?.class ?? '') || PROGRAMMING_ERROR.test(error);
 }
 
+/** A reply that began and never ended, such as a stream of events. No timeout is long enough for it. */
+export const isOpenReply = ({ error }: Failed): boolean =>
+  error?.startsWith('the reply stayed open') === true;
+
+export const OPEN_REPLY_REMEDY = 'read the same data with a request whose reply ends';
+
 export function errorKind(failed: Failed): ErrorKind {
   const { error } = failed;
   return kindByStructure(failed) ?? (error === undefined ? 'no answer' : kindByWords(failed, error));

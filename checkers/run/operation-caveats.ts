@@ -3,7 +3,13 @@ import { joinWithAnd, plural } from '../../history/wording.ts';
 import type { OwnCaveat } from '../caveats.ts';
 import { formatLogLine } from './crashes/log-lines.ts';
 import { isUnjudgedAbsence } from './disturbances.ts';
-import { isProgrammingError, isServerError, PROGRAMMING_ERROR } from './error-kind.ts';
+import {
+  isOpenReply,
+  isProgrammingError,
+  isServerError,
+  OPEN_REPLY_REMEDY,
+  PROGRAMMING_ERROR,
+} from './error-kind.ts';
 import type { OperationTable, UnexcusedFailures } from './operation-table.ts';
 
 export const EXPECTED_ERROR_REMEDY =
@@ -51,7 +57,8 @@ function caveatOf(
   const operations = plural(errors.total, 'operation');
   const example = unexplained ?? first;
   const where = nodes.size === 0 ? '' : ` on ${joinWithAnd([...nodes].sort())}`;
-  const isTimeout = kind === 'timeout' && !isServerError(example);
+  const isTimeout = kind === 'timeout' && !isServerError(example) && !isOpenReply(example);
+  const otherRemedy = isOpenReply(example) ? OPEN_REPLY_REMEDY : EXPECTED_ERROR_REMEDY;
   return {
     // Whether a history from elsewhere had a fault is not known.
     stance: unexplained !== undefined && isRun ? 'doubt' : 'scope',
@@ -60,7 +67,7 @@ function caveatOf(
     reason: `no fault explains the errors of ${operations} (${joinWithAnd([...functions].sort())}${where}), first op ${example.index}: ${isTimeout ? 'timed out' : error}`,
     remedy: isTimeout
       ? 'look for a request that is never answered, or raise `workload.opTimeout`'
-      : EXPECTED_ERROR_REMEDY,
+      : otherRemedy,
   };
 }
 

@@ -141,6 +141,15 @@ test.each<[string, string, string, FailureContext?]>([
   expect(caveats.map((one) => one.stance)).toEqual([stance]);
 });
 
+test.each([
+  ['timeout', 'timed out', 'raise `workload.opTimeout`'],
+  ['the reply stayed open (status 200, text/event-stream)', 'text/event-stream', 'whose reply ends'],
+])('a write that ends with %j gets a remedy that can work', (error, cause, remedy) => {
+  expect(caveatsOfFailures(tableOf(`${WARM}timeout`, { isUndisturbed: true }, error))).toMatchObject([
+    { reason: expect.stringContaining(cause), remedy: expect.stringContaining(remedy) },
+  ]);
+});
+
 test('where keys do not repeat, a key need not have served', () => {
   expect(partsOf(tableOf('ok/put/n1/k1 ok/put/n1/k2 500/put/n1/k3'))).toBe('error 500');
 });
