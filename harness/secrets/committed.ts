@@ -1,6 +1,6 @@
 /** The filter for a file that users commit. Unlike the one for results, it hides a plain word wherever it stands. */
 import { templateOf } from '../../checkers/run/crashes/log-template.ts';
-import { escapeRegExp } from '../../platform/text/escape.ts';
+import { anyOf, escapeRegExp } from '../../platform/text/escape.ts';
 import { projectVariables } from './env-files.ts';
 import { isCredentialName } from './names.ts';
 import { secretsOf, secretsOfCommand } from './secrets.ts';
@@ -31,7 +31,7 @@ export function committedTextFilter(system?: SystemSettings): (text: string) => 
       ? `(?<![A-Za-z\\d])${escapeRegExp(form)}(?![A-Za-z\\d])`
       : escapeRegExp(form),
   );
-  const pattern = new RegExp(patterns.join('|') || '(?!)', 'g');
+  const pattern = new RegExp(anyOf(patterns), 'g');
   const secrets = fields ? secretsOf({ system }) : secretsOfCommand(process.cwd());
   return (text) => secrets.hide(text).replace(pattern, '***');
 }

@@ -1,6 +1,6 @@
 /** Compares what was stored by shells that knew different secrets. */
 import { templateOf } from '../../checkers/run/crashes/log-template.ts';
-import { escapeRegExp } from '../../platform/text/escape.ts';
+import { anyOf, escapeRegExp } from '../../platform/text/escape.ts';
 import { isPlainText } from './credentials.ts';
 import { projectVariables } from './env-files.ts';
 import { findCertainSecrets, replaceRanges } from './positions.ts';
@@ -54,7 +54,7 @@ export function matchesButForSecrets(listed: string, found: string): boolean {
 function patternOfVariables(): string {
   const variables = [...Object.entries(process.env), ...projectVariables({ folder: process.cwd() })];
   const phrases = variables.map(([, value = '']) => templateOf(value)).filter((text) => text.includes(' '));
-  return phrases.map(escapeRegExp).join('|') || '(?!)';
+  return anyOf(phrases.map(escapeRegExp));
 }
 
 /** Matches `text` against `template`, in which each `***` is a wildcard for the regular expression `pattern`. Returns what the wildcards matched. */

@@ -5,7 +5,7 @@
 import { resolve, sep } from 'node:path';
 import { templateOf } from '../../checkers/run/crashes/log-template.ts';
 import { requestName } from '../../nemesis/moments/sends.ts';
-import { escapeRegExp } from '../../platform/text/escape.ts';
+import { anyOf, escapeRegExp } from '../../platform/text/escape.ts';
 import {
   BEFORE_PASSWORD,
   findCredentials,
@@ -52,7 +52,7 @@ export class Secrets {
   readonly #env: NodeJS.ProcessEnv;
   readonly #publicNames: readonly string[];
   /** Matches each form, or the start of a random one. */
-  #pattern = /(?!)/g;
+  #pattern = new RegExp(anyOf([]), 'g');
 
   /** `publicNames` stay readable even if a password equals one. */
   constructor(
@@ -111,7 +111,7 @@ export class Secrets {
     const patterns = [...this.#labelByForm.keys()]
       .sort((a, b) => b.length - a.length)
       .map((form) => (this.#plainPasswords.has(form) ? patternOfPlainPassword(form) : patternOf(form)));
-    this.#pattern = new RegExp(patterns.join('|') || '(?!)', 'g');
+    this.#pattern = new RegExp(anyOf(patterns), 'g');
   }
 
   /** A quick test. If it is false, no method with these options changes the text or a part of it. */

@@ -14,3 +14,8 @@ export function escapeControls(text: string): string {
 export function escapeRegExp(text: string): string {
   return text.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&');
 }
+
+/** Returns a regular expression that matches any of `patterns`. `[]` fails at once, whereas `(?!)` is tried at each position. */
+export function anyOf(patterns: readonly string[]): string {
+  return patterns.join('|') || '[]';
+}

@@ -156,6 +156,7 @@ export function planRecording(stored: StoredPlanRun): PlanRecording {
           keepFolder: {
             resultsFolder: context.scratchFolder,
             reproduce: () => [],
+            keepsData: false,
             onFolder: (path) => void (folder = path),
           },
         });

@@ -76,6 +76,8 @@ export interface RunOptions extends ReplaySettings {
   readonly tools?: ToolOptions | undefined;
   /** Whether the stacks are read from the run's dumps, which takes a process for each. Defaults to true. */
   readonly unwindsStacks?: boolean;
+  /** Whether a run that is not valid keeps its nodes' data, which must then be searched for secrets. Defaults to true. */
+  readonly keepsData?: boolean | undefined;
   /** Whether the explanation names lines of the user's source, which takes a replay under the debugger. Defaults to true. */
   readonly namesLines?: boolean;
   /** Called before the verdict is announced. Returns whether a second run has shown the failure, if there was one. */

@@ -137,12 +137,12 @@ async function tidyFolder(
   plan: Plan,
   folder: RunFolder,
   verdict: RunVerdict,
-  { unwindsStacks }: RunOptions,
+  { unwindsStacks, keepsData = true }: RunOptions,
 ): Promise<void> {
   const isValid = verdict.verdict === 'valid';
 
   // A program's data is large, and useful only for explaining a failure.
-  if (runsPrograms(plan.host) && isValid) folder.dropData(nodeNames(plan));
+  if (runsPrograms(plan.host) && (isValid || !keepsData)) folder.dropData(nodeNames(plan));
   if (runsPrograms(plan.host)) makeNamesPortable(folder.nodes);
   if (isValid) removeRequests(folder.path);
 

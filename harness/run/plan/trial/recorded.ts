@@ -40,6 +40,7 @@ async function runInTempFolder(plan: Plan, options: RecordedTrialOptions): Promi
   const { recording: _, ...run } = await runAndRecord(plan, options, {
     resultsFolder,
     reproduce: () => [],
+    keepsData: false,
   });
   return run;
 }
@@ -47,11 +48,10 @@ async function runInTempFolder(plan: Plan, options: RecordedTrialOptions): Promi
 async function runAndRecord(
   plan: Plan,
   options: RecordedTrialOptions,
-  { resultsFolder, reproduce, onFolder }: NonNullable<TrialOptions['keepFolder']>,
+  { onFolder, ...storage }: NonNullable<TrialOptions['keepFolder']>,
 ): Promise<TrialRun> {
   const recording = await runPlan(plan, {
-    resultsFolder,
-    reproduce,
+    ...storage,
     ...options,
     isLatest: false,
     unwindsStacks: false,

@@ -34,7 +34,7 @@ export interface TrialOptions {
   readonly onEvent?: RunOptions['onEvent'] | undefined;
   readonly replaySettings?: ReplaySettings;
   /** Keeps the run folder, if the trial writes one. The caller removes the folder. */
-  readonly keepFolder?: Pick<RunOptions, 'resultsFolder' | 'reproduce'> & {
+  readonly keepFolder?: Pick<RunOptions, 'resultsFolder' | 'reproduce' | 'keepsData'> & {
     /** Called with the folder before the run starts. */
     readonly onFolder?: (folder: string) => void;
   };
