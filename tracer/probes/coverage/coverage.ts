@@ -7,14 +7,8 @@ import type { LoadedFile } from '../breakpoints/loaded-file.ts';
 import type { BreakpointHit, Probe } from '../breakpoints/probe.ts';
 import { MILLISECOND, type Clock } from '../../world/clock.ts';
 import { type Thread, isExamined } from '../../world/thread.ts';
-import { CoveredBinary } from './covered-binary.ts';
+import { CoveredBinary, MIN_REMOVAL_BATCH } from './covered-binary.ts';
 import { coversFile, coversProgram } from './scope.ts';
-
-/**
- * Removing a breakpoint costs much less than hitting it, so a process loses those that other processes have hit. That
- * requires a scan of its mappings, which is worth it for this many.
- */
-const MIN_REMOVAL_BATCH = 32;
 
 interface AddressSpaceState {
   readonly isIncluded: boolean;

@@ -8,6 +8,12 @@ import type { BinaryCoverage, CoverageOptions, EnteredFunction } from '../../cli
 import type { LoadedFile } from '../breakpoints/loaded-file.ts';
 import { LoadedLibrary } from '../../java/loaded-library.ts';
 
+/**
+ * Removing a breakpoint costs much less than hitting it, so a process loses those that other processes have hit. That
+ * requires a scan of its mappings, which is worth it for this many.
+ */
+export const MIN_REMOVAL_BATCH = 32;
+
 /** Kept for as long as the tracer keeps the binary. */
 const functionsByBinary = new WeakMap<Binary, readonly NamedFunction[]>();
 const sitesByBinary = new WeakMap<Binary, { readonly flag: number; readonly sites: Uint32Array }>();
