@@ -24,6 +24,8 @@ export interface SourcePlace {
   readonly facts: readonly Fact[];
   /** For an operation: the same functions, in brief. */
   readonly lines?: readonly string[];
+  /** True for an operation that ran only functions without a name, such as the one handler of a server. */
+  readonly isAnonymous?: boolean;
   /** Where a debugger should stop. */
   readonly stop: { readonly turn: FollowedTurn; readonly frame: SourceFrame } | undefined;
 }
@@ -58,7 +60,10 @@ export async function withSourceLines(
     ? (writes.find(({ isLost }) => isLost) ?? writes[0])
     : undefined;
   const known = places.filter((place) => place.facts.length > 0);
-  const place = known.find((one) => targets[places.indexOf(one)] === lostWrite) ?? known[0];
+  const place =
+    known.find((one) => targets[places.indexOf(one)] === lostWrite) ??
+    known.find(({ isAnonymous }) => isAnonymous !== true) ??
+    known[0];
   const lostCall = [place, ...known]
     .flatMap((one) => one?.facts ?? [])
     .find(({ kind }) => kind === 'lost call');
@@ -147,7 +152,11 @@ function describeOperation(
       fate: lossText(fate, dest),
     });
   }
-  return { facts, lines: [`in ${main}`, ...(further.length === 0 ? [] : [further.join('; ')])] };
+  return {
+    facts,
+    lines: [`in ${main}`, ...(further.length === 0 ? [] : [further.join('; ')])],
+    isAnonymous: [...steps, ...last.work!.steps].every(({ stack }) => stack[0]!.name === ''),
+  };
 }
 
 /** Says which other functions each node ran for a request. Nodes that ran the same ones share a clause. */

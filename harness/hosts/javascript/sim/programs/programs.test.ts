@@ -235,6 +235,37 @@ seed: 1`;
   );
 });
 
+test("a stale read that ran only the server's one handler is traced to the code of a write", async () => {
+  const server = `import { createServer } from 'node:http';
+    let value;
+    function remember(next) { value ??= next; }
+    createServer(({ method, url }, response) => {
+      if (method === 'PUT') remember(url.slice(1));
+      response.end(value);
+    }).listen(8080);`;
+  const plan = `system:
+  nodes: 1
+  command: node server.mjs
+  client:
+    http: 8080
+    get: { do: 'GET /', ok: { 200: text } }
+    put: { do: 'PUT /{value}', ok: 200 }
+workload:
+  name: kv
+  operations:
+    - { at: 0s, client: 0, f: put, key: k1, value: a }
+    - { at: 100ms, client: 0, f: put, key: k1, value: b }
+    - { at: 200ms, client: 0, f: get, key: k1 }
+time: 1s
+host: sim
+seed: 1`;
+  const { output } = await project({ 'server.mjs': server, 'plan.yaml': plan }).run();
+
+  expect(output.replaceAll(/\s+/g, ' ')).toMatch(
+    /stale read .* handled the put [^,]*, which called remember\(\)/,
+  );
+});
+
 test('the path of a request continues after a timer and a call on files, and omits minified code', async () => {
   const server = `import { createServer } from 'node:http';
     import { writeFile } from 'node:fs/promises';
