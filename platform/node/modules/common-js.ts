@@ -27,6 +27,8 @@ export interface Loader {
   /** Runs work that reads the real files. */
   load<T>(work: () => T): T;
   resolve(specifier: string, importer: string, resolve: Resolver): string;
+  /** Like `find`, but through the copy's module hooks. With `loads`, the module is about to be required. */
+  link(specifier: string, importer: string, find: Resolver, loads: boolean): string;
   require(target: string, parent: CommonJsModule | undefined): unknown;
   /** Evaluates a file as `module`. `code` replaces its text. */
   run(module: CommonJsModule, code?: string): void;
@@ -40,17 +42,29 @@ export interface Loader {
     delete(file: string): void;
   };
   readonly process: NodeJS.Process;
+  /** Whether `Module._load` calls `unpatchedRequireOf`. */
+  readonly followsPatches: boolean;
 }
 
 const { _nodeModulePaths: lookupFoldersOf } = Module as unknown as {
   _nodeModulePaths(folder: string): string[];
 };
 
+/** What the `require` of a copy's module does without patches. */
+const unpatchedRequires = new WeakMap<object, (specifier: string) => unknown>();
+
+/** `Module._load` must call this for such a parent, or a patch of it would lead out of the copy. */
+export const unpatchedRequireOf = (module: object): ((specifier: string) => unknown) | undefined =>
+  unpatchedRequires.get(module);
+
+const patchableFunctions = (): readonly unknown[] => [Module.prototype.require, Reflect.get(Module, '_load')];
+
 export class CommonJs {
   readonly #loader: Loader;
   readonly #cache: object;
   readonly #extensions: Record<string, Handler>;
   readonly #prototype: object;
+  readonly #unpatched = patchableFunctions();
   /** What `node:module` exports. */
   readonly exports: object;
 
@@ -123,15 +137,25 @@ export class CommonJs {
 
   #createRequire(file: string, resolve: Resolver, module?: CommonJsModule): NodeJS.Require {
     const loader = this.#loader;
+    const requireUnpatched = (specifier: string): unknown => {
+      const find = (name: string): string =>
+        this.#findWithSettings(name, (one) => loader.resolve(one, file, resolve), module);
+      return loader.require(loader.link(specifier, file, find, true), module);
+    };
     const require = (specifier: string): unknown => {
-      const find = (name: string): string => loader.resolve(name, file, resolve);
-      return loader.require(this.#findWithSettings(specifier, find, module), module);
+      const isPatched = patchableFunctions().some((now, at) => now !== this.#unpatched[at]);
+      if (!isPatched || !loader.followsPatches) return requireUnpatched(specifier);
+
+      const parent = module ?? this.createModule(file, resolve, {});
+      unpatchedRequires.set(parent, requireUnpatched);
+      return Module.prototype.require.call(parent, specifier);
     };
 
     require.resolve = Object.assign(
       (specifier: string, options?: { paths?: string[] }): string => {
         const find = (name: string): string => loader.load(() => createRequire(file).resolve(name, options));
-        return this.#findWithSettings(specifier, find, options?.paths ? undefined : module);
+        const own = options?.paths ? undefined : module;
+        return loader.link(specifier, file, (name) => this.#findWithSettings(name, find, own), false);
       },
       { paths: (specifier: string) => loader.load(() => createRequire(file).resolve.paths(specifier)) },
     );

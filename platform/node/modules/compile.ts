@@ -68,7 +68,7 @@ export function compiledTextOf(file: string): string | undefined {
 }
 
 interface CompileOptions {
-  /** The CommonJS that a hook of `require` has made of the file. */
+  /** The JavaScript that a hook has made of the file. */
   readonly hookedCode?: string;
   /** Unlike Node.js, tsx applies the `paths` of `tsconfig.json` to JavaScript too. */
   readonly usesTsx?: boolean;

@@ -5,7 +5,8 @@ import { fileURLToPath } from 'node:url';
 import { formatPath } from '../../text/paths.ts';
 import { CommonJs, type CommonJsModule, type Loader } from './common-js.ts';
 import { importResolver, requireResolver, type CompiledModule, type ModuleScope } from './compile.ts';
-import type { ModuleGraph } from './module-graph.ts';
+import { ModuleHooks, type HookList, type Request } from './hooks.ts';
+import type { ModuleGraph, ModuleKind } from './module-graph.ts';
 import {
   callableNamespace,
   commonJsNamespace,
@@ -26,6 +27,8 @@ export interface CopyContext {
   load<T>(work: () => T): T;
   /** Runs Node.js's loader, and with it the top level of a shared module. */
   loadShared<T>(target: string, work: () => T): T;
+  /** Ends the work at something that a copy cannot do. */
+  refuse(apiName: string, remedy: string): never;
   /** Returns what the copy gets in place of a built-in module, if anything. */
   builtIn?(name: string): object | undefined;
   /** Returns the exports that the copy gets in place of a file's, if any. */
@@ -55,6 +58,9 @@ const PLAIN_CONTEXT: CopyContext = {
   load: (work) => work(),
   loadShared: (_, work) => work(),
   evaluate: (_, run) => run(),
+  refuse(apiName) {
+    throw new Error(`a copy cannot use ${apiName}`);
+  },
 };
 
 export class ModuleCopy {
@@ -64,7 +70,10 @@ export class ModuleCopy {
   /** The built-in modules as ES modules import them, by their namespaces that follow every change. */
   readonly #fixedNamespaces = new Map<Exports, Exports>();
   readonly #standIns = new Map<string, Instance | undefined>();
+  /** The module hooks through which each module was imported. */
+  readonly #linkedWith = new Map<string, HookList>();
   readonly #commonJs: CommonJs;
+  readonly #hooks: ModuleHooks;
   #main: string | undefined;
   #hasEsbuild = false;
 
@@ -74,7 +83,14 @@ export class ModuleCopy {
     this.#main = context.main;
     const syncBuiltinESMExports = (): void =>
       this.#fixedNamespaces.forEach((fixed) => fixExports(fixed, fixed['default'] as object));
-    this.#commonJs = new CommonJs(this.#createLoader(), { syncBuiltinESMExports });
+    const { register, registerHooks } = (this.#hooks = new ModuleHooks({
+      load: context.load,
+      refuse: context.refuse,
+      isCommonJs: (file) => graph.compile(file).isCommonJs,
+      isLoaded: (target) => this.#instances.has(target),
+      isNative: (target) => graph.isNative(target),
+    }));
+    this.#commonJs = new CommonJs(this.#createLoader(), { syncBuiltinESMExports, register, registerHooks });
   }
 
   /** Throws if it reaches a file with a top-level `await` that `load` has not evaluated. */
@@ -82,7 +98,7 @@ export class ModuleCopy {
     const standIn = this.#standIn(target);
     if (standIn !== undefined) return (standIn.namespace ??= commonJsNamespace(standIn.module.exports));
 
-    const kind = this.#graph.kindOf(target);
+    const kind = this.#kindOf(target);
     if (kind === 'shared') return this.#loadShared(target, () => this.#graph.sharedModule(target));
 
     const instance = this.#evaluate(target);
@@ -95,15 +111,12 @@ export class ModuleCopy {
   }
 
   /** `importers` are the files that wait for this one, and for which it therefore must not wait. */
-  async load(target: string = this.#graph.root, importers: readonly string[] = []): Promise<Exports> {
+  async load(target: string = this.#linkRoot(), importers: readonly string[] = []): Promise<Exports> {
     // A simulation cannot wait for real input, and has loaded its shared modules in advance.
     if (this.#context === PLAIN_CONTEXT) await this.#graph.load(target);
 
-    if (
-      !this.#instances.has(target) &&
-      this.#context.load(() => this.#graph.awaitingFiles(target)).length > 0
-    ) {
-      const compiled = this.#graph.compile(target);
+    if (!this.#instances.has(target) && this.#mayAwait(target)) {
+      const compiled = this.#compile(target);
       const instance = this.#instantiate(target);
       const scope = this.#scopeOf(instance.module as CommonJsModule, compiled, [...importers, target]);
       instance.evaluation = compiled.evaluateAsync(scope).then(() => void (instance.module.loaded = true));
@@ -114,7 +127,56 @@ export class ModuleCopy {
 
   /** Returns the file that an `import` in `importer` would load. */
   resolveImport(specifier: string, importer: string): string {
-    return this.#resolve(specifier, importer, importResolver(importer));
+    const find = (name: string): string => this.#resolve(name, importer, importResolver(importer));
+    return this.#link(this.#hooks.current, { specifier, importer, kind: 'import' }, find, true);
+  }
+
+  /** Resolves through the module hooks. `find` resolves without them. */
+  #link(
+    hooks: HookList,
+    request: Omit<Request, 'resolve'>,
+    find: (specifier: string) => string,
+    loads: boolean,
+  ): string {
+    if (hooks.length === 0) return find(request.specifier);
+
+    const resolverOf = request.kind === 'import' ? importResolver : requireResolver;
+    const resolve = (name: string, importer: string | undefined): string =>
+      importer === undefined || importer === request.importer
+        ? find(name)
+        : this.#resolve(name, importer, resolverOf(importer));
+    return this.#hooks.resolve(hooks, { ...request, resolve }, loads);
+  }
+
+  #linkRoot(): string {
+    const { root } = this.#graph;
+    const find = (name: string): string =>
+      name === urlOf(root) ? root : this.#resolve(name, root, importResolver(root));
+    return this.#link(
+      this.#hooks.current,
+      { specifier: urlOf(root), importer: undefined, kind: 'import' },
+      find,
+      true,
+    );
+  }
+
+  /** A hook can make a module of any file. */
+  #kindOf(target: string): ModuleKind {
+    const kind = this.#graph.kindOf(target);
+    return kind === 'shared' && this.#hooks.code.get(target) !== undefined ? 'library' : kind;
+  }
+
+  #compile(file: string, code = this.#hooks.code.get(file)): CompiledModule {
+    return this.#context.load(() =>
+      code === undefined ? this.#graph.compile(file) : this.#graph.compileHooked(file, code),
+    );
+  }
+
+  /** The graph does not know what the imports of a module are once hooks have had their say. */
+  #mayAwait(target: string): boolean {
+    if (this.#hooks.code.has(target))
+      return this.#kindOf(target) !== 'shared' && !this.#compile(target).isCommonJs;
+    return this.#context.load(() => this.#graph.awaitingFiles(target)).length > 0;
   }
 
   #loadShared<T>(target: string, load: () => T): T {
@@ -154,14 +216,12 @@ export class ModuleCopy {
   /** An `import` of an ES module or of TypeScript bypasses the hooks of `require`. */
   #translates(file: string): boolean {
     if (!/\.c?js$/.test(file)) return /\.(mjs|json|[cm]?tsx?)$/.test(file);
-    return !this.#context.load(() => this.#graph.compile(file)).isCommonJs;
+    return !this.#compile(file).isCommonJs;
   }
 
   #run(module: CommonJsModule, code?: string): void {
     const file = module.filename;
-    const compiled = this.#context.load(() =>
-      code === undefined ? this.#graph.compile(file) : this.#graph.compileHooked(file, code),
-    );
+    const compiled = this.#compile(file, code);
     if (compiled.evaluate === undefined)
       throw new Error(`${file} has a top-level await, so it cannot be required`);
     compiled.evaluate(this.#scopeOf(module, compiled, []));
@@ -257,14 +317,25 @@ export class ModuleCopy {
     const instance = this.#instances.get(file);
     if (instance?.module === module) instance.compiled = compiled;
 
-    const resolve = (specifier: string): string => this.#resolve(String(specifier), file, compiled.resolve);
+    // Node.js links the static imports of an ES module before any of them runs, and so before a hook that they register.
+    const linkedWith = this.#linkedWith.get(file) ?? this.#hooks.current;
+    const resolve = (given: string, loads = true): string => {
+      const specifier = String(given);
+      const isStatic = compiled.format === 'module' && compiled.staticImports.includes(specifier);
+      const hooks = isStatic && loads ? linkedWith : this.#hooks.current;
+      const find = (name: string): string => this.#resolve(name, file, compiled.resolve);
+      const target = this.#link(hooks, { specifier, importer: file, kind: 'import' }, find, loads);
+      if (loads) this.#linkedWith.getOrInsert(target, hooks);
+      return target;
+    };
     const resolveUrl = (specifier: string): string => {
-      const target = resolve(specifier);
+      const target = resolve(specifier, false);
       return isBuiltin(target) ? target.replace(/^(node:)?/, 'node:') : urlOf(target);
     };
-
-    const view = (specifier: string, namespace: Exports): Exports =>
-      this.#viewFrom(compiled, specifier, resolve(specifier), namespace);
+    const importLater = async (specifier: string, waiting?: readonly string[]): Promise<Exports> => {
+      const target = resolve(specifier);
+      return this.#viewFrom(compiled, specifier, target, await this.load(target, waiting));
+    };
 
     const folder = dirname(file);
     // Libraries test for these names to find out which kind of module they are.
@@ -279,10 +350,12 @@ export class ModuleCopy {
       __filename: file,
       __dirname: folder,
       __importMeta: { url, filename: file, dirname: folder, main: file === this.#main, resolve: resolveUrl },
-      __importNow: (specifier) => view(specifier, this.importNow(resolve(specifier))),
-      __importLater: async (specifier) =>
-        view(specifier, await this.load(resolve(await Promise.resolve(specifier)))),
-      jitiImport: async (specifier) => view(specifier, await this.load(resolve(specifier), importers)),
+      __importNow: (specifier) => {
+        const target = resolve(specifier);
+        return this.#viewFrom(compiled, specifier, target, this.importNow(target));
+      },
+      __importLater: async (specifier) => importLater(await Promise.resolve(specifier)),
+      jitiImport: (specifier) => importLater(specifier, importers),
       jitiESMResolve: resolveUrl,
     };
   }
@@ -290,7 +363,7 @@ export class ModuleCopy {
   #require(target: string, parent: object = {}): unknown {
     const isHooked = (): boolean =>
       this.#commonJs.hookOf(target) !== undefined && !this.#graph.isNative(target);
-    const isCopied = this.#graph.kindOf(target) !== 'shared' || this.#instances.has(target) || isHooked();
+    const isCopied = this.#kindOf(target) !== 'shared' || this.#instances.has(target) || isHooked();
     const instance = this.#standIn(target) ?? (isCopied ? this.#evaluate(target, parent) : undefined);
     if (instance === undefined) return this.#loadShared(target, () => requireNatively(target) as unknown);
 
@@ -312,6 +385,9 @@ export class ModuleCopy {
       load: this.#context.load,
       process: this.#context.process as NodeJS.Process,
       resolve: (specifier, importer, resolve) => this.#resolve(specifier, importer, resolve),
+      link: (specifier, importer, find, loads) =>
+        this.#link(this.#hooks.current, { specifier, importer, kind: 'require' }, find, loads),
+      followsPatches: this.#context !== PLAIN_CONTEXT,
       require: (target, parent) => this.#require(target, parent),
       run: (module, code) => this.#run(module, code),
       main: () => commonJsModule(this.#main),
@@ -321,7 +397,9 @@ export class ModuleCopy {
         get: commonJsModule,
         set: (file, module) => void instances.set(file, { module }),
         delete: (file) => {
-          if (instances.get(file)?.module.loaded !== false && file !== this.#main) instances.delete(file);
+          if (instances.get(file)?.module.loaded === false || file === this.#main) return;
+          instances.delete(file);
+          this.#hooks.code.delete(file);
         },
       },
     };

@@ -2,7 +2,7 @@
  * A user's module and all that it imports, compiled once so that it can be evaluated many times (`module-copy.ts`). *Libraries* are the
  * files in `node_modules`. A *shared* module is not copied, but loaded once, by Node.js.
  */
-import { readFileSync, realpathSync } from 'node:fs';
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { createRequire, isBuiltin } from 'node:module';
 import { isAbsolute } from 'node:path';
 import { packagePath } from '../built.ts';
@@ -130,10 +130,10 @@ export class ModuleGraph {
     return this.#modules.get(file)!;
   }
 
-  /** Compiles the code that a hook of `require` has made of a file. Its lines may differ from the file's, so it counts as a library's. */
+  /** Compiles the code that a hook has made of a file. Its lines may differ from the file's, so it counts as a library's. */
   compileHooked(file: string, code: string): CompiledModule {
     if (this.#hookedModules.get(file)?.code !== code) {
-      const isUnchanged = /\.[cm]?js$/.test(file) && code === readFileSync(file, 'utf8');
+      const isUnchanged = /\.[cm]?js$/.test(file) && existsSync(file) && code === readFileSync(file, 'utf8');
       const compiled = isUnchanged ? this.compile(file) : compileModule(file, true, { hookedCode: code });
       this.#hookedModules.set(file, { code, compiled });
     }

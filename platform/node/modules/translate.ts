@@ -96,6 +96,7 @@ export function translate(
 
     const map = stripped && new SourceMap(JSON.parse(stripped.map) as SourceMapPayload);
     const usedImports: Record<string, string[]> = {};
+    const { stackTraceLimit, prepareStackTrace } = Error;
     const code = jiti.transform({
       source: stripped?.code ?? typed,
       filename: file,
@@ -110,6 +111,8 @@ export function translate(
         ],
       },
     });
+    // Babel changes these for good, so the user's stacks would depend on whether the translation was cached.
+    Object.assign(Error, { stackTraceLimit, prepareStackTrace });
 
     const error = SYNTAX_ERROR.exec(code)?.[1];
     if (error === undefined) {

@@ -2,7 +2,6 @@ import { execFileSync } from 'node:child_process';
 import { isProxy } from 'node:util/types';
 import { expect, test } from 'vitest';
 import { OWNERS, treatmentsOf, type Treatment } from './built-ins.ts';
-import { simulationCaveats } from './caveats.ts';
 import { beforeBuiltIn, guardModule } from './globals/built-in-modules.ts';
 import { replaceGlobals } from './globals/index.ts';
 import { optionalBuiltIn } from './globals/replace.ts';
@@ -66,10 +65,8 @@ test('each refused function ends the run', async () => {
   }
 });
 
-test('a module of a later Node.js gets a caveat', async () => {
-  const { host } = await simulate(() =>
-    ['node:later', 'node:url'].forEach((name) => beforeBuiltIn(currentNode()!, name)),
+test('a module of a later Node.js is refused', async () => {
+  await expect(simulate(() => beforeBuiltIn(currentNode()!, 'node:later'))).rejects.toThrow(
+    'used node:later',
   );
-
-  expect(simulationCaveats(host, undefined, false).map(({ part }) => part)).toEqual(['node:later']);
 });

@@ -3,7 +3,7 @@
  * have a clock or a generator. Constants are left out. `built-ins.test.ts` fails if Node.js has a name that is missing here.
  *
  * - `pure`: it is passed through, because it reads no clock, draws nothing and does not wait for the machine.
- * - `replaced`: the simulator has a function in its place. If that leaves out an effect, such as a diagnostic file, the run says so.
+ * - `replaced`: the simulator has a function in its place. It may refuse some arguments.
  * - `derived`: it is simulated or refused through its members, through the node's own `process` and modules, or through what it calls.
  * - `refused`: a call ends the run, and names it.
  */
@@ -73,13 +73,13 @@ const NAMES: { readonly [owner: string]: { readonly [treatment in Treatment]?: s
   'node:crypto': {
     pure: `argon2Sync Certificate checkPrimeSync Cipheriv constants createCipheriv createDecipheriv createHash createHmac
       createMac createPrivateKey createPublicKey createSecretKey createVerify Decipheriv fips getCipherInfo getCiphers
-      getCurves getFips getHashes getMacs hash Hash hkdfSync Hmac KeyObject parsePKCS12 pbkdf2Sync privateDecrypt
+      getCurves getFips getHashes getMacs hash Hash hkdfSync Hmac parsePKCS12 pbkdf2Sync privateDecrypt
       privateEncrypt publicDecrypt scryptSync secureHeapUsed setEngine setFips timingSafeEqual Verify X509Certificate`,
     replaced: `argon2 checkPrime createDiffieHellman decapsulate diffieHellman generateKey generateKeyPair generateKeyPairSync
       generateKeySync generatePrime generatePrimeSync hkdf pbkdf2 prng pseudoRandomBytes publicEncrypt
       randomBytes randomFill randomFillSync randomInt randomUUID randomUUIDv7 rng scrypt sign verify`,
     derived: `createDiffieHellmanGroup createECDH createSign DiffieHellman DiffieHellmanGroup ECDH getDiffieHellman getRandomValues
-      Sign subtle webcrypto`,
+      KeyObject Sign subtle webcrypto`,
     refused: `encapsulate`,
   },
   'node:dgram': {
@@ -161,8 +161,8 @@ const NAMES: { readonly [owner: string]: { readonly [treatment in Treatment]?: s
     refused: `_createServerHandle _TransferredBoundSocket BoundSocket`,
   },
   'node:os': {
-    pure: `arch availableParallelism constants devNull endianness machine platform release totalmem type userInfo version`,
-    replaced: `cpus freemem getPriority homedir hostname loadavg networkInterfaces setPriority tmpdir uptime`,
+    pure: `arch availableParallelism constants devNull endianness machine platform release totalmem type version`,
+    replaced: `cpus freemem getPriority homedir hostname loadavg networkInterfaces setPriority tmpdir uptime userInfo`,
   },
   'node:path': {
     pure: `_makeLong basename delimiter dirname extname format isAbsolute join matchesGlob normalize parse posix relative resolve
@@ -177,10 +177,11 @@ const NAMES: { readonly [owner: string]: { readonly [treatment in Treatment]?: s
   'node:process': {
     pure: `_eval _exiting _preload_modules _print_eval
       _startProfilerIdleNotifier _stopProfilerIdleNotifier _tickCallback
-      allowedNodeEnvironmentFlags arch argv0 config constrainedMemory debugPort domain execPath features getegid geteuid
-      getgid getgroups getuid moduleLoadList platform ref release sourceMapsEnabled unref version versions`,
+      allowedNodeEnvironmentFlags arch argv0 config constrainedMemory debugPort domain execPath features
+      moduleLoadList platform ref release sourceMapsEnabled unref version versions`,
     replaced: `_getActiveHandles _getActiveRequests _rawDebug abort availableMemory binding chdir cpuUsage cwd dlopen exit
-      getActiveResourcesInfo getBuiltinModule hasUncaughtExceptionCaptureCallback hrtime initgroups kill loadEnvFile
+      getActiveResourcesInfo getBuiltinModule getegid geteuid getgid getgroups getuid
+      hasUncaughtExceptionCaptureCallback hrtime initgroups kill loadEnvFile
       memoryUsage nextTick openStdin reallyExit resourceUsage setegid seteuid setgid setgroups setSourceMapsEnabled setuid
       setUncaughtExceptionCaptureCallback threadCpuUsage umask uptime`,
     derived: `_events _eventsCount _fatalException _maxListeners argv channel connected disconnect emitWarning env execArgv exitCode
@@ -271,11 +272,11 @@ const NAMES: { readonly [owner: string]: { readonly [treatment in Treatment]?: s
   },
   'node:v8': {
     pure: `cachedDataVersionTag DefaultDeserializer DefaultSerializer deserialize Deserializer isStringOneByteRepresentation
-      serialize Serializer startupSnapshot stopCoverage`,
-    replaced: `getCppHeapStatistics getHeapCodeStatistics getHeapSnapshot getHeapSpaceStatistics getHeapStatistics setFlagsFromString
-      setHeapProfileNearHeapLimit setHeapSnapshotNearHeapLimit takeCoverage writeHeapSnapshot`,
+      serialize Serializer startupSnapshot`,
+    replaced: `getCppHeapStatistics getHeapCodeStatistics getHeapSpaceStatistics getHeapStatistics setFlagsFromString
+      setHeapProfileNearHeapLimit setHeapSnapshotNearHeapLimit stopCoverage takeCoverage`,
     derived: `promiseHooks`,
-    refused: `GCProfiler queryObjects startCpuProfile startHeapProfile`,
+    refused: `GCProfiler getHeapSnapshot queryObjects startCpuProfile startHeapProfile writeHeapSnapshot`,
   },
   'node:vm': {
     pure: `constants isContext`,

@@ -15,12 +15,6 @@ export interface OutsideUse {
   readonly escapes: ReadonlySet<Escape>;
 }
 
-const ignored = (part: string, what: string): Limit => ({
-  part,
-  reason: `the simulator ignored ${what}`,
-  remedy: 'if the program depends on that, use the host `lockstep`',
-});
-
 const MAX_NAMED_HOSTS = 3;
 const ESCAPES: Readonly<Record<PlainEscape, Limit>> = {
   timer: {
@@ -51,7 +45,6 @@ const ESCAPES: Readonly<Record<PlainEscape, Limit>> = {
       "a native addon, a worker thread or WASI ran outside the simulation, where it sees and can change the real files, not the node's",
     remedy: 'if it keeps data in files, use the host `lockstep`',
   },
-  diagnostics: ignored('diagnostic files', 'a request to write a report, heap snapshot, profile or trace'),
   promise: {
     part: 'promises',
     reason: 'a synchronous handler used a promise, whose continuation the simulator follows only in part',
@@ -62,24 +55,11 @@ const ESCAPES: Readonly<Record<PlainEscape, Limit>> = {
     reason: 'no tsconfig.json says which kind of decorator a file has, so the kind was guessed',
     remedy: 'add one that includes the file, with `experimentalDecorators` for the legacy kind',
   },
-  hooks: ignored('module hooks', 'the hooks that a node registered with node:module'),
-  tests: {
-    part: 'node:test',
-    reason: 'a test that the simulated code declared with node:test was not run',
-    remedy: 'move it out of the files that the node loads, or skip it there',
-  },
   fields: {
     part: 'class fields',
     reason:
       'tsconfig.json has no `target`, so a class field without a value was left out, as by `tsc` 5, whereas Node.js defines it',
     remedy: 'set `target` or `useDefineForClassFields`',
-  },
-  user: ignored('user', 'that a node changed its user or group'),
-  'time zone': {
-    part: 'time zone',
-    reason:
-      "a node used local time with a `TZ` that the simulator does not know, and got this machine's zone",
-    remedy: 'use a name such as `Europe/Berlin`',
   },
 };
 const SQLITE = {
@@ -98,19 +78,12 @@ export const escapeWarnings = (escapes: ReadonlySet<Escape>): readonly string[] 
 function limitOf(escape: Escape): Limit {
   if (Object.hasOwn(ESCAPES, escape)) return ESCAPES[escape as PlainEscape];
 
-  const part = escape.slice(escape.indexOf(' ') + 1);
-  if (escape.startsWith('flag ')) return ignored(part, `the Node.js flag ${part}`);
-  return escape.startsWith('patch ')
-    ? {
-        part,
-        reason: `a node changed ${part} in a way that the simulator could not keep from other nodes`,
-        remedy: 'if they depend on that, use the host `lockstep`',
-      }
-    : {
-        part,
-        reason: `a node used ${part}, which is not simulated, so the run may not repeat`,
-        remedy: 'if it does more than compute, use the host `lockstep`',
-      };
+  const part = escape.slice('patch '.length);
+  return {
+    part,
+    reason: `a node changed ${part} in a way that the simulator could not keep from other nodes`,
+    remedy: 'if they depend on that, use the host `lockstep`',
+  };
 }
 
 /** `areFaultsDrawn` is true if a search has chosen the faults, so that nobody has asked for a power loss. */

@@ -136,13 +136,15 @@ describe('an asynchronous node', () => {
       () => crypto.subtle.generateKey('X25519', true, ['deriveBits']),
     ],
     [
-      'crypto.subtle.sign() with ECDSA',
-      async () => {
-        const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
-        const { privateKey } = await crypto.subtle.generateKey(algorithm, false, ['sign']);
-        await crypto.subtle.sign(algorithm, privateKey, Buffer.of(1)).catch(() => {});
-      },
+      'a new key of type dsa',
+      () => nodeCrypto.generateKeyPairSync('dsa', { modulusLength: 1024, divisorLength: 160 }),
     ],
+    [
+      'a signature with a key of type ml-dsa-44',
+      () => nodeCrypto.sign(null, Buffer.of(1), nodeCrypto.generateKeyPairSync('ml-dsa-44').privateKey),
+    ],
+    ['generatePrime() with `safe` or `add`', () => nodeCrypto.generatePrimeSync(64, { safe: true })],
+    ['createDiffieHellman() with a size', () => nodeCrypto.createDiffieHellman(512)],
     ['a BroadcastChannel', () => new BroadcastChannel('tabs')],
     ['a MessageChannel', () => new MessageChannel().port1.close()],
   ])('is refused %s, also after an await', async (what, code) => {

@@ -22,21 +22,16 @@ export interface NodeRealm {
 }
 
 /** Something that simulated code has done and that the simulator cannot follow exactly. Each has a caveat (`caveats.ts`). */
-export type Escape = PlainEscape | `${'flag' | 'patch' | 'unsimulated'} ${string}`;
+export type Escape = PlainEscape | `patch ${string}`;
 export type PlainEscape =
   | 'timer'
   | 'socket'
   | 'process'
   | 'confined process'
   | 'native'
-  | 'diagnostics'
   | 'promise'
   | 'decorators'
-  | 'fields'
-  | 'hooks'
-  | 'tests'
-  | 'user'
-  | 'time zone';
+  | 'fields';
 
 /** One incarnation of a node, as the replaced globals see it. */
 export interface RunningNode {

@@ -8,6 +8,7 @@ import { FileCalls } from './files/calls.ts';
 import { SlowCalls } from './files/slow-calls.ts';
 import type { Volume } from './files/volume.ts';
 import { START_DATE } from './globals/clocks.ts';
+import { reportUncaught } from './globals/reports.ts';
 import { Realm } from './globals/realm.ts';
 import { drawJobTime } from './globals/thread-pool.ts';
 import {
@@ -181,7 +182,10 @@ export class Incarnation implements RunningNode {
     try {
       events?.emit('uncaughtExceptionMonitor', error, origin);
       if (events?.emit('uncaughtException', error, origin)) return;
-      if (!(error instanceof ProcessExit)) events?.emit('exit', 1);
+      if (!(error instanceof ProcessExit)) {
+        events?.emit('exit', 1);
+        if (currentNode() === this) reportUncaught(this.#files, error);
+      }
       this.exit(error);
     } catch (thrown) {
       this.exit(thrown);

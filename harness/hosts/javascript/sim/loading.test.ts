@@ -13,8 +13,6 @@ describe("a system's top level changes no real file", () => {
   const DAMAGE = `fs.rmSync('mine.txt'); fs.writeFileSync('new.txt', '');
     const builtIn = (name) => process.getBuiltinModule('node:' + name);
     process.report.writeReport('report.txt');
-    builtIn('v8').writeHeapSnapshot('heap.txt');
-    builtIn('trace_events').createTracing({ categories: ['node'] }).enable();
     builtIn('module').enableCompileCache?.('cache');
     const sqlite = builtIn('sqlite');
     if (sqlite) new sqlite.DatabaseSync('items.db').exec('create table if not exists items (value)');`;
@@ -43,8 +41,7 @@ describe("a system's top level changes no real file", () => {
       'in the continuations of a system of handlers',
       {
         'system.mjs': `import fs from 'node:fs';
-          import { createTracing } from 'node:trace_events';
-          createTracing({ categories: ['node'] }).enable();
+          process.report.writeReport();
           (async () => { await fs.promises.mkdir('folder'); await 0; ${DAMAGE} })();
           process.nextTick(() => fs.writeFileSync('tick.txt', ''));
           const lists = {}, ignore = () => {};
@@ -77,8 +74,29 @@ describe("a system's top level changes no real file", () => {
     const before = readdirSync(folder);
 
     expect(await faultline('validate', 'plan.yaml')).toMatchObject({ exitCode: 0 });
-    expect(await run()).toEqual(ended(0, /^VALID[^]*ignored a request to write a report/m));
+    expect(await run()).toEqual(PASSED);
     expect(readdirSync(folder).filter((name) => name !== 'results')).toEqual(before);
+  });
+
+  test.each([
+    ["process.getBuiltinModule('v8').writeHeapSnapshot('heap.txt');", 'writeHeapSnapshot'],
+    [
+      "process.getBuiltinModule('trace_events').createTracing({ categories: ['node'] }).enable();",
+      'node:trace_events',
+    ],
+    [
+      "(await import('node:module')).register('./hooks.mjs', import.meta.url);",
+      'register\\(\\) of node:module',
+    ],
+  ])('and `%s` is refused, also outside a node', async (top, name) => {
+    const { run, folder } = project({
+      'system.mjs': `${HEAD} await 0; ${top} ${DEFINED}`,
+      'plan.yaml': '{ system: ./system.mjs, workload: { name: set, rate: 20/s }, time: 1s }',
+    });
+    const before = readdirSync(folder);
+
+    expect(await run()).toEqual(ended(254, new RegExp(name)));
+    expect(readdirSync(folder).filter((one) => one !== 'results')).toEqual(before);
   });
 
   const WRITE = "() => fs.writeFileSync('mine.txt', 'changed')";

@@ -7,7 +7,7 @@ import type { Server, Socket } from 'node:net';
 import { SetupError } from '../../../../platform/node/setup-error.ts';
 import { thrownText } from '../../../../platform/node/user-error.ts';
 import type { FileCalls } from './files/calls.ts';
-import { currentNode, runAsHarness, withFullStack, type Escape } from './guard.ts';
+import { currentNode, LOCKSTEP_ADVICE, refuse, runAsHarness, withFullStack, type Escape } from './guard.ts';
 
 export interface LoadOptions {
   readonly files: FileCalls;
@@ -233,11 +233,15 @@ export function stepOutside(step: () => void): void {
   });
 }
 
-export function refusalOutside(apiName: string): SetupError {
+/** Like `refuse`, also for simulated code that runs on no node. Another host is always a remedy. */
+export function refuseAnywhere(apiName: string, remedy: string): never {
+  if (currentNode() === undefined) throw refusalOutside(apiName, remedy);
+  refuse(apiName, `${remedy}, or ${LOCKSTEP_ADVICE}`);
+}
+
+export function refusalOutside(apiName: string, remedy = "move that into the node's function"): SetupError {
   const attempt = withFullStack(
     () => new Error(`a module that loads outside the simulation used ${apiName}`),
   );
-  return new SetupError(
-    `${thrownText(attempt)}; move that into the node's function, or use the host \`process\``,
-  );
+  return new SetupError(`${thrownText(attempt)}; ${remedy}, or use the host \`process\``);
 }

@@ -13,6 +13,7 @@ import { beforeBuiltIn, withoutTests } from './globals/built-in-modules.ts';
 import { Patches, usePatches } from './globals/patches.ts';
 import { isLoadingOutside } from './globals/realm.ts';
 import { currentNode, runAsHarness, type RunningNode } from './guard.ts';
+import { refuseAnywhere } from './loading.ts';
 import { loadSharedPackage, runOnFiles } from './outside-files.ts';
 
 interface NodeCopyOptions {
@@ -37,7 +38,7 @@ export function copyModulesForNode(
   const bound = bindFileModules(withOwnFiles);
   const builtIn = (name: string): object | undefined => {
     if (isRunning() && isBuiltin(name)) beforeBuiltIn(node, name);
-    return name === 'node:test' ? withoutTests(node) : bound(name);
+    return name === 'node:test' ? withoutTests() : bound(name);
   };
   Reflect.set(
     realm.process,
@@ -59,6 +60,7 @@ export function copyModulesForNode(
     process: realm.process,
     main,
     load: (work) => runAsHarness(() => withRealFiles(work)),
+    refuse: refuseAnywhere,
     loadShared: loadSharedPackage,
     changedText: (file) => changedModule(node, file),
     onShared,

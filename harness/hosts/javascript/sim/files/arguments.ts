@@ -1,7 +1,7 @@
 /** Reads the arguments of the functions of `node:fs`, and rejects those that Node.js rejects. */
 import { constants } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { bytesOf } from '../globals/thread-pool.ts';
+import { bytesOf } from '../globals/bytes-of.ts';
 import { codedError, outOfRange, wrongType } from './errors.ts';
 
 /** The options of all functions. */

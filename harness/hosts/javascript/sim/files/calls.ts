@@ -1,7 +1,8 @@
-/** The system calls on files, for one incarnation of a node: its descriptors and its working directory. The rules are those of Linux. */
+/** The system calls on files, for one incarnation of a node: its descriptors, its user and its working directory. The rules are those of Linux. */
 import { constants } from 'node:fs';
 import { devNull } from 'node:os';
 import { sep } from 'node:path';
+import { Credentials } from './credentials.ts';
 import { fail, systemCall } from './errors.ts';
 import type { Inode, InodeKind } from './inode.ts';
 import type { Place } from './tree.ts';
@@ -45,6 +46,7 @@ interface OpenFile {
 export class FileCalls {
   readonly volume: Volume;
   readonly user: FileUser;
+  readonly credentials = new Credentials();
   cwd = process.cwd();
   umask = 0o022;
   /** Has the stack of the asynchronous call whose step is running, if the volume asks for that. */
@@ -145,7 +147,7 @@ export class FileCalls {
   }
 
   access(path: string, mode: number): void {
-    systemCall('access', [path], () => checkAccess(this.#existing(path, true).inode, mode));
+    systemCall('access', [path], () => this.credentials.checkAccess(this.#existing(path, true).inode, mode));
   }
 
   list(path: string, syscall = 'scandir'): readonly (readonly [name: string, inode: Inode])[] {
@@ -168,8 +170,8 @@ export class FileCalls {
     systemCall('symlink', [target, path], () => {
       if (target === '') fail('ENOENT');
       const place = this.#vacant(path, false);
-      const inode = Object.assign(this.volume.tree.create('link', 0o777, this.user.date()), { target });
-      this.#changing().link(place, inode, this.user.date());
+      const inode = Object.assign(this.#newInode('link', 0o777), { target });
+      this.#changing(place).link(place, inode, this.user.date());
     });
   }
 
@@ -178,7 +180,7 @@ export class FileCalls {
       const { inode } = this.#existing(existing, false);
       const place = this.#vacant(path, false);
       if (inode.kind === 'folder') fail('EPERM');
-      this.#changing().link(place, inode, this.user.date());
+      this.#changing(place).link(place, inode, this.user.date());
     });
   }
 
@@ -188,7 +190,7 @@ export class FileCalls {
       const { inode = fail('ENOENT') } = place;
       if (inode.kind === 'folder') fail('EISDIR');
       if (place.needsFolder) fail('ENOTDIR');
-      this.#changing().unlink(place, inode, this.user.date());
+      this.#changing(place).unlink(place, inode, this.user.date());
     });
   }
 
@@ -199,7 +201,7 @@ export class FileCalls {
       if (name === '.') fail('EINVAL');
       if (inode.kind !== 'folder') fail('ENOTDIR');
       if (name === '..' || this.volume.tree.list(inode).length > 0) fail('ENOTEMPTY');
-      this.#changing().unlink(place, inode, this.user.date());
+      this.#changing(place).unlink(place, inode, this.user.date());
     });
   }
 
@@ -218,12 +220,25 @@ export class FileCalls {
       if (to.inode !== undefined && isFolder !== (to.inode.kind === 'folder'))
         fail(isFolder ? 'ENOTDIR' : 'EISDIR');
       if (isFolder && to.inode !== undefined && this.volume.tree.list(to.inode).length > 0) fail('ENOTEMPTY');
-      this.#changing().rename(from, to, inode, this.user.date());
+      this.#changing(from, to).rename(from, to, inode, this.user.date());
     });
   }
 
   setMode(inode: Inode, mode: number): void {
-    systemCall('chmod', [], () => this.#changing().setMode(inode, mode & 0o7777, this.user.date()));
+    systemCall('chmod', [], () => {
+      this.credentials.checkOwnership(inode);
+      this.#changing().setMode(inode, mode & 0o7777, this.user.date());
+    });
+  }
+
+  /** An ID of -1 stays as it is. The change is durable at once. */
+  setOwner(inode: Inode, uid: number, gid: number): void {
+    systemCall('chown', [], () => {
+      const owner = { uid: uid === -1 ? inode.owner.uid : uid, gid: gid === -1 ? inode.owner.gid : gid };
+      this.credentials.checkOwnership(inode, owner);
+      if (this.isOver) fail('EIO');
+      inode.owner = owner;
+    });
   }
 
   changeFolder(path: string): void {
@@ -247,7 +262,10 @@ export class FileCalls {
     if (inode.kind === 'device') this.user.refuse(`the device ${path}`);
     if (inode.kind === 'folder' && (isWritable(flags) || flags & O_CREAT)) fail('EISDIR');
     if (inode.kind !== 'folder' && (place.needsFolder || flags & O_DIRECTORY)) fail('ENOTDIR');
-    checkAccess(inode, (flags & O_WRONLY ? 0 : constants.R_OK) | (isWritable(flags) ? constants.W_OK : 0));
+    this.credentials.checkAccess(
+      inode,
+      (flags & O_WRONLY ? 0 : constants.R_OK) | (isWritable(flags) ? constants.W_OK : 0),
+    );
 
     if (flags & O_TRUNC && inode.kind === 'file')
       this.#changing().resize(inode, place.path, 0, this.user.date());
@@ -259,12 +277,19 @@ export class FileCalls {
   }
 
   #create(place: Place, kind: InodeKind, mode: number): Inode {
-    const inode = this.volume.tree.create(kind, mode & 0o7777 & ~this.umask, this.user.date());
-    this.#changing().link(place, inode, this.user.date());
+    const inode = this.#newInode(kind, mode & 0o7777 & ~this.umask);
+    this.#changing(place).link(place, inode, this.user.date());
     return inode;
   }
 
-  #changing(): Volume {
+  #newInode(kind: InodeKind, mode: number): Inode {
+    const inode = this.volume.tree.create(kind, mode, this.user.date());
+    return Object.assign(inode, { owner: { ...this.credentials.effective } });
+  }
+
+  /** `places` are the names that will change. */
+  #changing(...places: readonly Place[]): Volume {
+    for (const { folder } of places) this.credentials.checkFolder(folder);
     return this.isOver ? fail('EIO') : this.volume;
   }
 
@@ -292,10 +317,3 @@ export class FileCalls {
 }
 
 const isWritable = (flags: number): boolean => Boolean(flags & (O_WRONLY | O_RDWR));
-
-/** The node owns every file. As usual, root may read and write all of them. */
-function checkAccess({ kind, mode }: Inode, wanted: number): void {
-  const ofRoot = kind === 'folder' || mode & 0o111 ? 0o7 : 0o6;
-  const allowed = process.geteuid?.() === 0 ? ofRoot : (mode >> 6) | (process.platform === 'win32' ? 1 : 0);
-  if (wanted & ~allowed) fail('EACCES');
-}

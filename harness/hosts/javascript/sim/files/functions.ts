@@ -1,7 +1,7 @@
 /** The functions of `node:fs` on files and descriptors, as steps (`steps.ts`). Those on whole folders are in `folders.ts`. */
 import { constants } from 'node:fs';
 import { resolve } from 'node:path';
-import { bytesOf } from '../globals/thread-pool.ts';
+import { bytesOf } from '../globals/bytes-of.ts';
 import {
   dataOf,
   descriptorOf,
@@ -212,7 +212,7 @@ export const FUNCTIONS: { readonly [name: string]: FileFunction } = {
   writev: onDescriptor((files, descriptor, buffers: readonly ArrayBufferView[], position) =>
     buffers.length === 0
       ? 0
-      : files.write(descriptor, Buffer.concat(buffers.map(bytesOf)), positionOf(position)),
+      : files.write(descriptor, Buffer.concat(buffers.map((one) => bytesOf(one))), positionOf(position)),
   ),
   ftruncate: onDescriptor((files, descriptor, size) => files.truncate(descriptor, sizeOf(size))),
   truncate: (files, path, size) =>
@@ -255,7 +255,9 @@ export const FUNCTIONS: { readonly [name: string]: FileFunction } = {
   }),
 
   ...onInode('chmod', (files, inode, mode) => files.setMode(inode, modeOf(mode))),
-  ...onInode('chown', () => undefined),
+  ...onInode('chown', (files, inode, uid, gid) =>
+    files.setOwner(inode, integerOf('uid', uid, -1, 2 ** 32 - 1), integerOf('gid', gid, -1, 2 ** 32 - 1)),
+  ),
   ...onInode('utimes', (files, { times }, access, modification) => {
     Object.assign(times, {
       access: timeOf(access),

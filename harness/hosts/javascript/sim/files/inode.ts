@@ -1,6 +1,7 @@
 /** A simulated file, folder or symbolic link. One that mirrors a real file reads from it until it is first changed. */
 import { readFileSync, statSync } from 'node:fs';
 import { withRealFiles } from '../../../../../platform/node/real-files.ts';
+import { MACHINE_USER } from './credentials.ts';
 import { fail } from './errors.ts';
 
 export type InodeKind = 'file' | 'folder' | 'link' | 'device';
@@ -14,6 +15,7 @@ export class Inode {
   readonly number: number;
   /** The permission bits. */
   mode: number;
+  owner = MACHINE_USER;
   linkCount = 0;
   /** In ms since 1970. */
   readonly times: { birth: number; access: number; modification: number; change: number };

@@ -5,6 +5,7 @@
 import { lstatSync, readdirSync, readlinkSync } from 'node:fs';
 import { isAbsolute, join, parse, resolve, sep } from 'node:path';
 import { withRealFiles } from '../../../../../platform/node/real-files.ts';
+import { MACHINE_USER } from './credentials.ts';
 import { fail, unlessMissing } from './errors.ts';
 import { Inode, type InodeKind } from './inode.ts';
 
@@ -135,8 +136,8 @@ export class FileTree {
     const original = this.#inBase(path);
     if (original === undefined) return undefined;
 
-    const { kind, mode, source, target } = original;
-    const inode = Object.assign(this.create(kind, mode, PROJECT_TIME), { source, target });
+    const { kind, mode, owner, source, target } = original;
+    const inode = Object.assign(this.create(kind, mode, PROJECT_TIME), { owner, source, target });
     if (kind === 'file' && source === undefined) inode.replace(Buffer.from(original.bytes));
     return inode;
   }
@@ -148,6 +149,8 @@ export class FileTree {
     const isLink = stats.isSymbolicLink();
     const kind = stats.isDirectory() ? 'folder' : stats.isFile() ? 'file' : isLink ? 'link' : 'device';
     const inode = this.create(kind, stats.mode & 0o7777, PROJECT_TIME);
+    // Any other user owns all that it sees, as it does the copy of a project on other hosts. Root can become another.
+    if (MACHINE_USER.uid === 0) inode.owner = { uid: stats.uid, gid: stats.gid };
     if (kind === 'file') inode.source = path;
     if (isLink) inode.target = real(() => readlinkSync(path)) ?? '.';
     return inode;

@@ -1,6 +1,7 @@
 /** Gives each context of `node:vm` that a node creates the node's clock, time zone and random numbers. */
 import { isProxy } from 'node:util/types';
 import vm from 'node:vm';
+import { LOCKSTEP_ADVICE, refuse } from '../guard.ts';
 import { replaceDate, replaceDateFormats } from './clocks.ts';
 import { replaceMathRandom } from './random.ts';
 import { replace } from './replace.ts';
@@ -9,11 +10,10 @@ import { replaceTimeZone } from './time-zone.ts';
 const REPLACED = ['Date', 'Intl', 'Math'];
 
 export function replaceContexts(): void {
-  replace(vm, 'createContext', (node, [given], original) => {
+  replace(vm, 'createContext', (_, [given], original) => {
     if (typeof given === 'object' && given !== null && vm.isContext(given)) return original();
     const context = original() as object;
-    // A proxy decides what each global is, and may forbid every change.
-    if (isProxy(context)) node.escapes.add('unsimulated a Proxy as a context of node:vm');
+    if (isProxy(context)) adoptProxy(context);
     else adopt(context, typeof given !== 'symbol');
     return context;
   });
@@ -37,6 +37,24 @@ function newContext(
     microtaskMode,
   } = options ?? {};
   return vm.createContext(given, { name, origin, codeGeneration, microtaskMode });
+}
+
+/** A proxy decides what each global is. Most hide those of the context, which then need no replacement. */
+function adoptProxy(context: object): void {
+  const global = vm.runInContext('this', context) as object;
+  const isShown = (name: string): boolean => {
+    try {
+      const value: unknown = Reflect.get(global, name);
+      return Object(value) === value && !(value instanceof Object);
+    } catch {
+      return false;
+    }
+  };
+  if ([...REPLACED, 'Temporal'].some(isShown))
+    refuse(
+      'a Proxy as a context of node:vm, with the real clock',
+      `use a plain object, or ${LOCKSTEP_ADVICE}`,
+    );
 }
 
 /**

@@ -14,6 +14,7 @@ import { guardBuiltIns } from './built-in-modules.ts';
 import { replaceClocks, replaceDateFormats, replaceEventTimes } from './clocks.ts';
 import { replaceContexts } from './contexts.ts';
 import { watchForContinuations } from './continuations.ts';
+import { replaceKeyEncryption } from './encrypted-keys.ts';
 import { replaceKeyGeneration } from './keys.ts';
 import { replaceLifetimes } from './lifetimes.ts';
 import { replaceListeners } from './listeners.ts';
@@ -25,8 +26,9 @@ import { watchForPatches } from './patches.ts';
 import { replaceProcess } from './process.ts';
 import { replaceRandomness } from './random.ts';
 import { countReplacements } from './replace.ts';
+import { replaceReports } from './reports.ts';
 import { replaceRsaPadding } from './rsa-padding.ts';
-import { replaceSaltedCalls } from './salts.ts';
+import { replaceSigners } from './signatures.ts';
 import { countWatched } from './slots.ts';
 import { replaceStamps } from './stamps.ts';
 import { replaceSubscriptions } from './subscriptions.ts';
@@ -41,6 +43,7 @@ import {
 import { replaceTimeZone } from './time-zone.ts';
 import { replaceTimers } from './timers.ts';
 import { replaceUserTiming } from './user-timing.ts';
+import { replaceUsers } from './users.ts';
 import { interceptDefinitions, watchBuiltIns } from './watched-objects.ts';
 
 /** Each simulation calls this again, because a test's fake timers or mocks may have put other functions in place. */
@@ -66,10 +69,13 @@ function replaceOnce(): void {
   replaceSqlite();
   adaptSharedPackages();
   guardNativeWrites();
+  replaceReports();
+  replaceUsers();
 
   replaceSubtle();
   replaceKeyGeneration();
-  replaceSaltedCalls();
+  replaceKeyEncryption();
+  replaceSigners();
   replaceRsaPadding();
   replaceCryptoJobs();
   replaceCompression();

@@ -1,19 +1,24 @@
 /** Draws a node's cryptographic keys from its seed. OpenSSL has a generator of its own, which cannot be seeded. */
 import nodeCrypto, { type KeyObject } from 'node:crypto';
+import { LOCKSTEP_ADVICE, refuse } from '../guard.ts';
+import { bitsOf, bytesOfNumber, encode, memberOf, numberOf, OCTET_STRING, SEQUENCE } from './der.ts';
 import { replace } from './replace.ts';
-import { unseeded } from './salts.ts';
+
+export function refuseUnseeded(apiName: string, remedy = 'use RSA, ECDSA or Ed25519'): never {
+  refuse(apiName, `OpenSSL draws its random numbers without a seed, so ${remedy}, or ${LOCKSTEP_ADVICE}`);
+}
 
 export function replaceKeyGeneration(): void {
   replace(nodeCrypto, 'generateKeySync', (_, __, original) =>
     nodeCrypto.createSecretKey(nodeCrypto.randomBytes((original() as KeyObject).symmetricKeySize!)),
   );
 
-  replace(nodeCrypto, 'generateKeyPairSync', (node, [type, options], original) => {
+  replace(nodeCrypto, 'generateKeyPairSync', (_, [type, options], original) => {
     const { publicKeyEncoding, privateKeyEncoding, ...parameters } = options ?? {};
-    const redraw = /^ml-(kem|dsa)-/.test(type) ? redrawSeed : REDRAW[type];
-    if (redraw === undefined) return unseeded(node, `a key of type ${type}`, original());
-
     const sample = original([type, parameters]) as Record<'publicKey' | 'privateKey', KeyObject>;
+    const redraw = /^ml-(kem|dsa)-/.test(type) ? redrawSeed : REDRAW[type];
+    if (redraw === undefined) refuseUnseeded(`a new key of type ${type}`, 'read the key from a file');
+
     const privateKey = redraw(sample.privateKey);
     const publicKey = nodeCrypto.createPublicKey(privateKey);
     return {
@@ -23,19 +28,14 @@ export function replaceKeyGeneration(): void {
   });
 
   replaceKeyAgreement();
-  replace(nodeCrypto, 'generatePrimeSync', (node, [bits, options], original) => {
-    const sample = original();
-    if (options?.safe || options?.add !== undefined || bits < MIN_DRAWN_PRIME_BITS)
-      return unseeded(node, 'generatePrime() for a special or small prime', sample);
+  replace(nodeCrypto, 'generatePrimeSync', (_, [bits, options], original) => {
+    if (options?.safe || options?.add !== undefined)
+      refuseUnseeded('generatePrime() with `safe` or `add`', 'use a fixed prime');
+    original();
     const prime = drawPrime(bits, 1n);
-    return options?.bigint
-      ? prime
-      : new Uint8Array(Buffer.from(prime.toString(16).padStart(2 * Math.ceil(bits / 8), '0'), 'hex')).buffer;
+    return options?.bigint ? prime : new Uint8Array(bytesOfNumber(prime)).buffer;
   });
 }
-
-/** Below this size, the search for the next prime may need another bit. */
-const MIN_DRAWN_PRIME_BITS = 32;
 
 function replaceKeyAgreement(): void {
   const { ECDH, DiffieHellman, DiffieHellmanGroup } = nodeCrypto;
@@ -56,13 +56,26 @@ function replaceKeyAgreement(): void {
     }
     return original();
   });
-  replace(DiffieHellmanGroup.prototype, 'generateKeys', (node, _, original) =>
-    unseeded(node, 'getDiffieHellman()', original()),
+  replace(
+    DiffieHellmanGroup.prototype,
+    'generateKeys',
+    (_, args, original, group: nodeCrypto.DiffieHellman) => {
+      if (seededGroups.has(group)) return original();
+      // A group's own handle takes no private key, so it gets another.
+      const other = nodeCrypto.createDiffieHellman(group.getPrime(), group.getGenerator());
+      for (const key of Object.getOwnPropertySymbols(other)) Reflect.set(group, key, Reflect.get(other, key));
+      seededGroups.add(group);
+      return other.generateKeys(args[0]);
+    },
   );
-  replace(nodeCrypto, 'createDiffieHellman', (node, [prime], original) =>
-    typeof prime === 'number' ? unseeded(node, 'createDiffieHellman() with a size', original()) : original(),
+  replace(nodeCrypto, 'createDiffieHellman', (_, [prime], original) =>
+    typeof prime === 'number'
+      ? refuseUnseeded('createDiffieHellman() with a size', "use a group such as getDiffieHellman('modp14')")
+      : original(),
   );
 }
+
+const seededGroups = new WeakSet<object>();
 
 /** Each function returns a seeded key with the parameters of a sample. */
 const REDRAW: { readonly [type: string]: (sample: KeyObject) => KeyObject } = {
@@ -72,6 +85,7 @@ const REDRAW: { readonly [type: string]: (sample: KeyObject) => KeyObject } = {
   x448: redrawBytes,
   ec: redrawPoint,
   rsa: redrawPrimes,
+  'rsa-pss': redrawInnerKey,
 };
 
 /** Any bytes are such a key. They follow a header of fixed length (RFC 8410). */
@@ -119,33 +133,33 @@ function redrawPrimes(sample: KeyObject): KeyObject {
   const d = inverse(e, (p - 1n) * (q - 1n))!;
 
   const key: Record<string, string> = { kty: 'RSA' };
-  for (const [name, value] of Object.entries({
-    n: p * q,
-    e,
-    d,
-    p,
-    q,
-    dp: d % (p - 1n),
-    dq: d % (q - 1n),
-    qi: inverse(q, p)!,
-  })) {
-    const hex = value.toString(16);
-    key[name] = Buffer.from(hex.length % 2 === 0 ? hex : `0${hex}`, 'hex').toString('base64url');
-  }
+  const numbers = { n: p * q, e, d, p, q, dp: d % (p - 1n), dq: d % (q - 1n), qi: inverse(q, p)! };
+  for (const [name, value] of Object.entries(numbers)) key[name] = bytesOfNumber(value).toString('base64url');
   return nodeCrypto.createPrivateKey({ key, format: 'jwk' });
+}
+
+/** In PKCS #8, the version and the parameters precede an ordinary key of RSA (RFC 5208). */
+function redrawInnerKey(sample: KeyObject): KeyObject {
+  const encoding = { format: 'der', type: 'pkcs8' } as const;
+  const header = [0, 1].map((index) => memberOf(sample.export(encoding), index).whole);
+  const inner = redrawPrimes(sample).export({ format: 'der', type: 'pkcs1' });
+  return nodeCrypto.createPrivateKey({
+    key: encode(SEQUENCE, ...header, encode(OCTET_STRING, inner)),
+    ...encoding,
+  });
 }
 
 /** The two highest bits are set, so that the product has the full length. */
 function drawPrime(bits: number, exponent: bigint): bigint {
-  const drawn = BigInt(`0x${nodeCrypto.randomBytes(Math.ceil(bits / 8)).toString('hex')}`);
+  const drawn = numberOf(nodeCrypto.randomBytes(Math.ceil(bits / 8)));
   let candidate = BigInt.asUintN(bits, drawn) | (3n << BigInt(bits - 2)) | 1n;
   while (inverse(exponent, candidate - 1n) === undefined || !nodeCrypto.checkPrimeSync(candidate))
     candidate += 2n;
-  return candidate;
+  return bitsOf(candidate) === bits ? candidate : drawPrime(bits, exponent);
 }
 
 /** The extended Euclidean algorithm. Returns undefined if the numbers have a common divisor. */
-function inverse(value: bigint, modulus: bigint): bigint | undefined {
+export function inverse(value: bigint, modulus: bigint): bigint | undefined {
   const rest = value % modulus;
   if (rest <= 1n) return rest === 1n ? 1n : undefined;
 

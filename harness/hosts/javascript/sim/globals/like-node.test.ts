@@ -130,6 +130,89 @@ describe.each<[string, object, () => Record<'publicKey' | 'privateKey', nodeCryp
   });
 });
 
+describe('what OpenSSL would salt', () => {
+  const { RSA_PKCS1_PSS_PADDING: padding } = nodeCrypto.constants;
+  const onCurve = (namedCurve: string) => nodeCrypto.generateKeyPairSync('ec', { namedCurve });
+  const rsa = (modulusLength: number) => nodeCrypto.generateKeyPairSync('rsa', { modulusLength });
+  const restricted = () =>
+    nodeCrypto.generateKeyPairSync('rsa-pss', {
+      modulusLength: 1024,
+      hashAlgorithm: 'sha384',
+      mgf1HashAlgorithm: 'sha1',
+    });
+
+  /** Returns the result for one seed. */
+  async function seeded<T>(code: () => T): Promise<Awaited<T>> {
+    const first = await simulated(code);
+    expect(await simulated(code)).toEqual(first);
+    expect(await simulated(code, 2)).not.toEqual(first);
+    return first as Awaited<T>;
+  }
+
+  test.each<[string, string | null, () => Record<'publicKey' | 'privateKey', nodeCrypto.KeyObject>, object]>([
+    ['ES256', 'sha256', () => onCurve('P-256'), { dsaEncoding: 'ieee-p1363' }],
+    ['ES512', 'RSA-SHA512', () => onCurve('P-521'), {}],
+    ['ECDSA with a long digest', 'sha512', () => onCurve('secp256k1'), {}],
+    ['ECDSA on a binary curve', null, () => onCurve('sect233k1'), { dsaEncoding: 'ieee-p1363' }],
+    ['PS256', 'sha256', () => rsa(1024), { padding, saltLength: 32 }],
+    ['RSA-PSS with the longest salt', 'sha1', () => rsa(1027), { padding }],
+    ['RSA-PSS with a shorter block', 'sha256', () => rsa(1025), { padding, saltLength: 8 }],
+    ['a key of type rsa-pss', 'sha384', restricted, {}],
+  ])('a signature of %s comes from the seed, and Node.js accepts it', async (_, hash, generate, options) => {
+    const { publicKey, privateKey } = generate();
+    const key = { key: privateKey.export({ format: 'pem', type: 'pkcs8' }), ...options };
+    const signatures = await seeded(async () => [
+      nodeCrypto.sign(hash, data, { ...key, key: privateKey }),
+      await promisify(nodeCrypto.sign)(hash, data, key),
+      Buffer.from(
+        nodeCrypto
+          .createSign(hash ?? 'sha256')
+          .update('736f6d65', 'hex')
+          .end(' bytes')
+          .sign(key, 'hex'),
+        'hex',
+      ),
+    ]);
+
+    expect(new Set(signatures.map((one) => one.toString('hex'))).size).toBe(3);
+    for (const signature of signatures)
+      expect(nodeCrypto.verify(hash, data, { key: publicKey, ...options }, signature)).toBe(true);
+  });
+
+  test('so does one of crypto.subtle', async () => {
+    const algorithm = { name: 'ECDSA', namedCurve: 'P-384', hash: 'SHA-384' };
+    const { publicKey, privateKey } = await subtle.generateKey(algorithm, false, ['sign', 'verify']);
+    const signature = await seeded(async () => Buffer.from(await subtle.sign(algorithm, privateKey, data)));
+
+    expect(await subtle.verify(algorithm, publicKey, signature, data)).toBe(true);
+  });
+
+  test('a key of type rsa-pss comes from the seed', async () => {
+    const key = await seeded(() => restricted().privateKey.export({ format: 'pem', type: 'pkcs8' }));
+
+    expect(nodeCrypto.createPrivateKey(key).asymmetricKeyDetails).toEqual(
+      restricted().privateKey.asymmetricKeyDetails,
+    );
+  });
+
+  test.each([
+    { type: 'pkcs8', format: 'pem', cipher: 'aes-256-cbc' },
+    { type: 'pkcs8', format: 'der', cipher: 'des-ede3-cbc' },
+    { type: 'sec1', format: 'pem', cipher: 'aes-192-cbc' },
+  ] as const)('the encryption of a key as %o comes from the seed, and Node.js opens it', async (given) => {
+    const options = { ...given, passphrase: 'secret' } as {
+      type: 'pkcs8';
+      format: 'pem';
+      passphrase: string;
+    };
+    const { privateKey } = onCurve('P-256');
+    const key = await seeded(() => privateKey.export(options));
+
+    expect(key.length).toBe(privateKey.export(options).length);
+    expect(nodeCrypto.createPrivateKey({ key, ...options }).equals(privateKey)).toBe(true);
+  });
+});
+
 test('marks, events and the uptime follow the clock of the node', async () => {
   const times = await simulated(async () => {
     await timers.setTimeout(100);

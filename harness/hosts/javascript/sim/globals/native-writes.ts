@@ -3,11 +3,11 @@
  * code that loads outside a simulation (`loading.ts`).
  */
 import Module from 'node:module';
-import { Readable } from 'node:stream';
 import v8 from 'node:v8';
 import { adapterFor } from '../adapters/index.ts';
 import { currentNode, LOCKSTEP_ADVICE, refuse } from '../guard.ts';
-import { filesInUse, noteEscape } from '../loading.ts';
+import { noteEscape, refuseAnywhere } from '../loading.ts';
+import { intercept } from './intercept.ts';
 import { optionalBuiltIn, replaceWith } from './replace.ts';
 import { guardedAddon, isAddonAllowed } from '../addon-guard.ts';
 
@@ -19,28 +19,28 @@ const PURE_BINDING = /^(buffer|config|constants|http_parser|natives|url|util|uv)
 const CACHE_DISABLED = 3;
 
 export function guardNativeWrites(): void {
-  for (const name of [
-    'writeHeapSnapshot',
-    'setHeapSnapshotNearHeapLimit',
-    'setHeapProfileNearHeapLimit',
-    'takeCoverage',
-  ])
-    intercept(v8, name, ([file]) => skipDiagnostics(name === 'writeHeapSnapshot' ? (file ?? '') : undefined));
-  intercept(v8, 'getHeapSnapshot', () => skipDiagnostics(Readable.from([], { objectMode: false })));
-  intercept(v8, 'setFlagsFromString', ([flags], original) =>
-    WRITING_FLAG.test(String(flags)) ? skipDiagnostics(undefined) : original(),
+  for (const name of ['writeHeapSnapshot', 'getHeapSnapshot'])
+    intercept(v8, name, () => refuseDiagnostics(`${name}() of node:v8`));
+  // A node's heap is constant, so it never comes near its limit.
+  for (const name of ['setHeapSnapshotNearHeapLimit', 'setHeapProfileNearHeapLimit'])
+    intercept(v8, name, () => undefined);
+  // Without that variable, they do nothing in Node.js either.
+  for (const name of ['takeCoverage', 'stopCoverage'])
+    intercept(v8, name, () => {
+      const own = currentNode()?.realm.process as NodeJS.Process | undefined;
+      if (own?.env['NODE_V8_COVERAGE']) refuseDiagnostics(`${name}() of node:v8 with NODE_V8_COVERAGE`);
+    });
+  intercept(v8, 'setFlagsFromString', (_, [flags], original) =>
+    WRITING_FLAG.test(String(flags)) ? refuseDiagnostics(`the V8 flag ${String(flags)}`) : original(),
   );
-  intercept(process.report, 'writeReport', ([file]) => skipDiagnostics(typeof file === 'string' ? file : ''));
-  for (const name of ['reportOnFatalError', 'reportOnSignal', 'reportOnUncaughtException'])
-    guardReportTrigger(name);
-  intercept(optionalBuiltIn('node:trace_events'), 'createTracing', (_, original) =>
-    Object.assign(original() as object, { enable: () => skipDiagnostics(undefined) }),
+  intercept(optionalBuiltIn('node:trace_events'), 'createTracing', (_, __, original) =>
+    Object.assign(original() as object, { enable: () => refuseDiagnostics('enable() of node:trace_events') }),
   );
   intercept(Module, 'enableCompileCache', () => ({ status: CACHE_DISABLED }));
 
   const ffi = optionalBuiltIn('node:ffi');
-  intercept(ffi, 'dlopen', (_, original) => (guardNativeCode('dlopen() of node:ffi'), original()));
-  intercept(process, 'dlopen', ([module, file], original) => {
+  intercept(ffi, 'dlopen', (_, __, original) => (guardNativeCode('dlopen() of node:ffi'), original()));
+  intercept(process, 'dlopen', (_, [module, file], original) => {
     original();
     if (adapterFor(String(file))?.adapt !== undefined) return;
     if (isAddonAllowed(String(file))) noteEscape('native');
@@ -53,11 +53,11 @@ export function guardNativeWrites(): void {
       Reflect.construct(target, args, newTarget) as object
     ),
   });
-  intercept(process, 'binding', ([name], original) => {
+  intercept(process, 'binding', (_, [name], original) => {
     if (!PURE_BINDING.test(String(name))) guardNativeCode(`process.binding('${String(name)}')`);
     return original();
   });
-  intercept(process, 'execve', () => filesInUse()!.user.refuse('process.execve()'));
+  intercept(process, 'execve', ({ user }) => user.refuse('process.execve()'));
 }
 
 /** Code outside a node, such as a shared package, may use native code. */
@@ -66,33 +66,8 @@ function guardNativeCode(name: string): void {
   noteEscape('native');
 }
 
-/** A diagnostic file would describe Faultline's process instead of the node, so it is not written. */
-function skipDiagnostics<T>(result: T): T {
-  noteEscape('diagnostics');
-  return result;
-}
-
-function guardReportTrigger(name: string): void {
-  const real = Object.getOwnPropertyDescriptor(process.report, name);
-  Object.defineProperty(process.report, name, {
-    ...real,
-    set(isOn: unknown) {
-      if (filesInUse() === undefined) real?.set?.call(this, isOn);
-      else if (isOn) noteEscape('diagnostics');
-    },
-  });
-}
-
-/** Calls `instead` in place of the function while simulated code runs. */
-function intercept(
-  owner: object,
-  name: string,
-  instead: (args: readonly unknown[], original: () => unknown) => unknown,
-): void {
-  replaceWith(owner, name, {
-    apply(target, self, args) {
-      const original = (): unknown => Reflect.apply(target, self, args);
-      return filesInUse() === undefined ? original() : instead(args, original);
-    },
-  });
-}
+export const refuseDiagnostics = (apiName: string): never =>
+  refuseAnywhere(
+    apiName,
+    "it would describe Faultline's process instead of the node, so turn that diagnostic off",
+  );

@@ -6,7 +6,7 @@
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { ATOMIC, ended, outputsOf, project, QUIET, storeWith } from '../testing/project.ts';
+import { ATOMIC, outputsOf, project, QUIET, storeWith } from '../testing/project.ts';
 
 const IMPORTS = `const fs = require('node:fs'), crypto = require('node:crypto'), zlib = require('node:zlib'), hooks = require('node:perf_hooks');
 const sleep = require('node:timers/promises').setTimeout;
@@ -49,13 +49,14 @@ test('they give the results of Node.js', async () => {
     const file = new File(['x'], 'upload', { type: 'text/plain' });
     const url = URL.createObjectURL(file);
     show(file.type, file.constructor === File, new File([], 'old', { lastModified: 7 }).lastModified, await (await fetch(url)).text());
-    for (const create of [() => crypto.createECDH('secp521r1'), () => crypto.createDiffieHellman(crypto.getDiffieHellman('modp14').getPrime())]) {
+    for (const create of [() => crypto.createECDH('secp521r1'), () => crypto.createDiffieHellman(crypto.getDiffieHellman('modp14').getPrime()), () => crypto.getDiffieHellman('modp14')]) {
       const [a, b] = [create(), create()];
       const keys = [a.generateKeys(), b.generateKeys()];
-      show(a.computeSecret(keys[1]).equals(b.computeSecret(keys[0])), keys[0].equals(keys[1]));
+      show(a.computeSecret(keys[1]).equals(b.computeSecret(keys[0])), keys[0].equals(keys[1]), a.generateKeys().equals(keys[0]), a.getPublicKey().equals(keys[0]));
     }
     const prime = crypto.generatePrimeSync(65, { bigint: true });
     show(crypto.checkPrimeSync(prime), prime.toString(2).length, crypto.generatePrimeSync(64).byteLength);
+    show([2, 3, 4, 5, 8].map((bits) => crypto.generatePrimeSync(bits, { bigint: true })).map((one) => [crypto.checkPrimeSync(one), one.toString(2).length]));
     const timed = hooks.timerify(function add(a, b) { return a + b });
     show(timed.name, timed.length, timed(1, 2));`);
 
@@ -97,6 +98,7 @@ test('they draw from the seed', async () => {
   const script = `
     show(crypto.createECDH('prime256v1').generateKeys('hex'));
     show(crypto.createDiffieHellman(crypto.getDiffieHellman('modp14').getPrime()).generateKeys('hex'));
+    show(crypto.getDiffieHellman('modp14').generateKeys('hex'), String(crypto.generatePrimeSync(24, { bigint: true })));
     show(String(crypto.generatePrimeSync(128, { bigint: true })));
     for (const type of ['ml-kem-768', 'ml-dsa-44']) show(crypto.generateKeyPairSync(type).publicKey.export({ format: 'jwk' }).pub);
     show(crypto.pseudoRandomBytes(8));
@@ -115,13 +117,4 @@ test('they draw from the seed', async () => {
   expect(first.result).toEqual(QUIET);
   expect(again.lines).toEqual(first.lines);
   expect(other.lines.filter((line) => first.lines.includes(line))).toEqual([]);
-});
-
-test('what cannot come from the seed is named', async () => {
-  const { result } = await outputOf(`
-    const { privateKey } = crypto.generateKeyPairSync('ec', { namedCurve: 'P-256' });
-    crypto.createSign('sha256').update('x').sign({ key: privateKey.export({ format: 'pem', type: 'pkcs8' }), dsaEncoding: 'ieee-p1363' });
-    show();`);
-
-  expect(result).toEqual(ended(0, /ECDSA/));
 });

@@ -3,12 +3,14 @@ import fs from 'node:fs';
 import Module, { isBuiltin } from 'node:module';
 import { constants } from 'node:os';
 import { parseEnv } from 'node:util';
+import { unpatchedRequireOf } from '../../../../../platform/node/modules/common-js.ts';
 import { usesRealFiles } from '../../../../../platform/node/real-files.ts';
 import { modeOf, pathOf } from '../files/arguments.ts';
 import { codedError, systemError } from '../files/errors.ts';
-import { ProcessExit, runAsHarness, type RunningNode } from '../guard.ts';
+import { currentNode, ProcessExit, runAsHarness, type RunningNode } from '../guard.ts';
 import { loadSharedPackage } from '../outside-files.ts';
-import { replace, type InNode } from './replace.ts';
+import { hasStrictRejections, isDropped, isPrinted } from './flags.ts';
+import { replace, replaceWith, type InNode } from './replace.ts';
 
 /** The signals that leave a process running if it does not listen for them. */
 const HARMLESS_SIGNALS = ['SIGCHLD', 'SIGCONT', 'SIGPIPE', 'SIGURG', 'SIGUSR1', 'SIGWINCH'];
@@ -64,7 +66,10 @@ export function replaceProcess(): void {
   // A test runner's own listener would report the rejection as a failure of the test.
   replace(process, 'emit', (node, [event, ...args], original) => {
     const events = node.realm.processEvents;
-    if (event === 'warning') node.print(`${String(args[0])}\n`);
+    if (event === 'warning') {
+      if (isDropped(node, args[0])) return false;
+      if (isPrinted(node, args[0])) node.print(`${String(args[0])}\n`);
+    }
     // Node.js itself reports an exception of a callback that its native code has called.
     if (event === 'uncaughtExceptionMonitor') return false;
     if (event !== 'unhandledRejection' && event !== 'uncaughtException')
@@ -73,7 +78,10 @@ export function replaceProcess(): void {
 
     try {
       if (event === 'uncaughtException') node.fail(args[0]);
-      else if (!events?.emit(event, ...args)) node.fail(args[0], event);
+      else if (hasStrictRejections(node)) {
+        node.fail(args[0], event);
+        events?.emit(event, ...args);
+      } else if (!events?.emit(event, ...args)) node.fail(args[0], event);
     } catch (error) {
       node.fail(error);
     }
@@ -83,9 +91,18 @@ export function replaceProcess(): void {
   for (const stream of [process.stdout, process.stderr]) replace(stream, 'write', print);
 
   // These read files on behalf of any code: a library's lazy `require`, and a test runner's source maps.
-  replace(Module, '_load', (_, [request, parent], original) =>
-    loadSharedPackage(isBuiltin(request) ? request : `${request} in ${parent?.filename}`, original),
-  );
+  replaceWith(Module, '_load', {
+    apply(load, self, args) {
+      const [request, parent] = args;
+      // A patch of this function has passed on a copy's `require`.
+      const requireInCopy = unpatchedRequireOf(parent);
+      if (requireInCopy !== undefined) return requireInCopy(request);
+
+      const original = (): unknown => Reflect.apply(load, self, args);
+      if (currentNode() === undefined) return original();
+      return loadSharedPackage(isBuiltin(request) ? request : `${request} in ${parent?.filename}`, original);
+    },
+  });
   replace(Error, 'prepareStackTrace', (_, __, original) => runAsHarness(original));
 }
 

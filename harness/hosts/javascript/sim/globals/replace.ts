@@ -1,4 +1,5 @@
 /** Replaces a function by one that behaves differently while a node's code runs. */
+import { withoutWarnings } from '../../../../../platform/node/modules/without-warnings.ts';
 import { currentNode, type RunningNode } from '../guard.ts';
 
 // eslint-disable-next-line @typescript-eslint/no-explicit-any -- each replacement declares the arguments of its own function
@@ -56,13 +57,9 @@ export function replace(
  * guarded in advance, because an `import` that Node.js itself performs cannot be intercepted.
  */
 export function optionalBuiltIn(name: string): object {
-  const { emitWarning } = process;
-  process.emitWarning = () => {};
   try {
-    return process.getBuiltinModule(name) ?? {};
+    return withoutWarnings(() => process.getBuiltinModule(name)) ?? {};
   } catch {
     return {};
-  } finally {
-    process.emitWarning = emitWarning;
   }
 }

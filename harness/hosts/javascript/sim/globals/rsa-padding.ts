@@ -1,5 +1,6 @@
 /** Draws the padding of `publicEncrypt` from the node's seed. OpenSSL would draw it itself, so it gets a padded block (RFC 8017, section 7). */
 import nodeCrypto, { KeyObject } from 'node:crypto';
+import { bytesOf, type Data } from './bytes-of.ts';
 import { replace } from './replace.ts';
 
 const { RSA_NO_PADDING, RSA_PKCS1_PADDING } = nodeCrypto.constants;
@@ -12,7 +13,6 @@ interface Options {
   readonly mgf1Hash?: string;
   readonly oaepLabel?: Data;
 }
-type Data = string | ArrayBuffer | ArrayBufferView;
 
 export function replaceRsaPadding(): void {
   replace(nodeCrypto, 'publicEncrypt', (_, [key, data], original) => {
@@ -26,13 +26,6 @@ export function replaceRsaPadding(): void {
     const { oaepHash: __, mgf1Hash: ___, oaepLabel: ____, ...others } = options;
     return original([{ ...others, padding: RSA_NO_PADDING }, block]);
   });
-}
-
-function bytesOf(data: Data, encoding: BufferEncoding | undefined): Buffer {
-  if (typeof data === 'string') return Buffer.from(data, encoding);
-  return ArrayBuffer.isView(data)
-    ? Buffer.from(data.buffer, data.byteOffset, data.byteLength)
-    : Buffer.from(data);
 }
 
 function padPkcs1(message: Buffer, size: number): Buffer {
@@ -49,7 +42,8 @@ function padOaep(message: Buffer, size: number, options: Options): Buffer {
   return Buffer.concat([Buffer.of(0), masked(seed, body, mgf1Hash), body]);
 }
 
-function masked(bytes: Uint8Array, seed: Uint8Array, hash: string): Uint8Array {
+/** Applies the mask that MGF1 makes of `seed`. */
+export function masked(bytes: Uint8Array, seed: Uint8Array, hash: string): Uint8Array {
   const mask: number[] = [];
   for (let round = 0; mask.length < bytes.length; round++)
     mask.push(...nodeCrypto.hash(hash, Buffer.concat([seed, Buffer.of(0, 0, round >> 8, round)]), 'buffer'));

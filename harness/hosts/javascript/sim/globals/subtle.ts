@@ -2,10 +2,11 @@
 import nodeCrypto, { type webcrypto } from 'node:crypto';
 import { types } from 'node:util';
 import { withoutDeprecations } from '../../net-internals.ts';
-import { LOCKSTEP_ADVICE, refuse, type RunningNode } from '../guard.ts';
+import { refuse, type RunningNode } from '../guard.ts';
+import { bytesOf } from './bytes-of.ts';
 import { functionNamesOf, POOL_ADVICE } from './outside.ts';
 import { replace, type InNode } from './replace.ts';
-import { bytesOf, runJob } from './thread-pool.ts';
+import { runJob } from './thread-pool.ts';
 import { assertAsynchronous } from './timers.ts';
 
 type Key = webcrypto.CryptoKey;
@@ -97,11 +98,6 @@ function signatureInput(
   const { saltLength, hash, context } = Object(algorithm) as Partial<SignatureParameters>;
   if (!(name in SIGNING_KEYS) || context?.byteLength) refuseAlgorithm(usage, algorithm);
   const input = { key: keyObjectFor(key, algorithm, usage), dsaEncoding: 'ieee-p1363' } as const;
-  if (usage === 'sign' && (name === 'ECDSA' || (name === 'RSA-PSS' && saltLength !== 0)))
-    refuse(
-      `crypto.subtle.sign() with ${name}`,
-      `it draws random numbers that have no seed, so sign with RS256 or Ed25519, or ${LOCKSTEP_ADVICE}`,
-    );
 
   if (name.startsWith('ED')) return [null, dataOf(data), input];
   const digest = hashOf(name === 'ECDSA' ? hash : (key.algorithm as webcrypto.RsaHashedKeyAlgorithm).hash);

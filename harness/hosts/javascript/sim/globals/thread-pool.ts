@@ -3,8 +3,9 @@ import nodeCrypto from 'node:crypto';
 import zlib from 'node:zlib';
 import type { RunningNode } from '../guard.ts';
 import { refuseLayout } from '../sockets/layout.ts';
+import { bytesOf } from './bytes-of.ts';
 import { replace, replaceWith } from './replace.ts';
-import { noteSalt } from './salts.ts';
+import { seededSignature } from './signatures.ts';
 import { assertAsynchronous, startTimer } from './timers.ts';
 
 /** Jobs take different times, so two of them can finish in either order, as they can on a thread pool. */
@@ -31,21 +32,12 @@ export function runJob<T>(node: RunningNode, compute: () => T): Promise<T> {
   });
 }
 
-export function bytesOf(data: ArrayBufferView | ArrayBuffer): Buffer {
-  return ArrayBuffer.isView(data)
-    ? Buffer.from(data.buffer, data.byteOffset, data.byteLength)
-    : Buffer.from(data);
-}
-
 export function replaceCryptoJobs(): void {
   for (const name of CRYPTO_JOBS)
     replace(nodeCrypto, name, (node, args, original) => {
       const callback: unknown = args.at(-1);
-      if (typeof callback !== 'function') {
-        const result = original();
-        noteSalt(node, name, args);
-        return result;
-      }
+      if (typeof callback !== 'function')
+        return name === 'sign' ? seededSignature(original() as Buffer, args) : original();
       assertAsynchronous(node, `${name}() of node:crypto`);
 
       const compute = Reflect.get(nodeCrypto, `${name}Sync` in nodeCrypto ? `${name}Sync` : name);

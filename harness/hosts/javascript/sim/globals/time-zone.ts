@@ -2,7 +2,7 @@
  * Gives local times the zone in a node's `TZ`. The real zone is common to all threads of a process, so it cannot be changed. Local
  * times are instead computed as UTC, with the offset that `Intl` knows.
  */
-import { currentNode } from '../guard.ts';
+import { currentNode, LOCKSTEP_ADVICE, refuse } from '../guard.ts';
 import { perNode } from './realm.ts';
 import { replaceWith } from './replace.ts';
 
@@ -99,8 +99,10 @@ export function currentZone(): Zone | undefined {
       zones.set(name, undefined);
     }
   }
-  if (zones.get(name) === undefined) node!.escapes.add('time zone');
-  return zones.get(name);
+  return (
+    zones.get(name) ??
+    refuse(`local time with TZ=${name}`, `use a name such as \`Europe/Berlin\`, or ${LOCKSTEP_ADVICE}`)
+  );
 }
 
 /** Returns the arguments of `new Date` that mean the same time in the real zone. */

@@ -23,9 +23,9 @@ export interface NodeCommand {
 export type ParsedCommand = NodeCommand | { readonly problem: string; readonly advice?: string };
 
 const NODE = /(^|[\\/])node(js)?(\.exe)?$/i;
-/** These change only diagnostics or memory limits, or turn on what the simulator always has. */
-const HARMLESS_FLAG =
-  /^--(enable-source-maps|no-(warnings|deprecation)|trace-(warnings|deprecation|uncaught)|disable-warning=.+|max[-_](old|semi)[-_]space[-_]size=\d+|experimental-(sqlite|(strip|transform)-types)|unhandled-rejections=(throw|strict))$/;
+/** These change only stack traces, memory limits or TLS, turn on what the simulator always has, or have their effect in `globals/flags.ts`. */
+const PLAIN_FLAG =
+  /^--(enable-source-maps|no-(warnings|deprecation)|trace-(warnings|deprecation|uncaught)|disable-warning=.+|max[-_](old|semi)[-_]space[-_]size=\d+|experimental-(sqlite|(strip|transform)-types)|unhandled-rejections=(throw|strict)|use-(bundled|openssl|system)-ca|dns-result-order=(ipv[46]first|verbatim))$/;
 const FLAG_WITH_VALUE = /^(--env-file|--env-file-if-exists|--import|--require|-r|--loader)(?:=(.+))?$/;
 /** The simulator translates TypeScript itself. */
 const TYPESCRIPT_LOADER = /^tsx(\/(esm|cjs))?$/;
@@ -63,30 +63,13 @@ export function parseNodeOptions(options = ''): ParsedCommand {
   return parsed.entry === '' ? parsed : { problem: `\`${parsed.entry}\` in NODE_OPTIONS` };
 }
 
-/** Like `parseNodeOptions`, but returns the flags that the simulator lacks instead of refusing them. */
-export function parseStoredOptions(
-  options: string,
-): Pick<NodeCommand, 'preloads' | 'usesTsx'> & { readonly ignored: readonly string[] } {
-  const flags: string[][] = [];
-  for (const word of splitWords(options) ?? [options])
-    if (word.startsWith('-') || flags.length === 0) flags.push([word]);
-    else flags.at(-1)!.push(word);
-
-  const parsed = flags.map((flag) => parseNode([...flag, '']));
-  return {
-    preloads: parsed.flatMap((one) => ('problem' in one ? [] : one.preloads)),
-    usesTsx: parsed.some((one) => !('problem' in one) && one.usesTsx),
-    ignored: flags.filter((_, at) => 'problem' in parsed[at]!).map(([name]) => name!.replace(/=.*/s, '')),
-  };
-}
-
 function parseNode(words: readonly string[], isTsx = false): ParsedCommand {
   const envFiles: NodeCommand['envFiles'][number][] = [];
   const preloads: NodeCommand['preloads'][number][] = [];
   let usesTsx = isTsx;
   let at = 0;
   for (; words[at]?.startsWith('-'); at++) {
-    if (HARMLESS_FLAG.test(words[at]!)) continue;
+    if (PLAIN_FLAG.test(words[at]!)) continue;
     const [, flag, attached] = FLAG_WITH_VALUE.exec(words[at]!) ?? [];
     if (flag === undefined) return { problem: `the Node.js flag \`${words[at]}\`` };
 

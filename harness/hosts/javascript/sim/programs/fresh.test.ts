@@ -158,11 +158,22 @@ test("a context has the node's clock and random numbers, and its object stays as
 });
 
 test.each([
-  ["process.env.TZ = 'no zone'; new Date().getHours();", ended(0, /! .*`TZ`/)],
+  ["process.env.TZ = 'no zone'; new Date().getHours();", ended(254, /TZ=no zone/)],
   ["(await import('node:domain')).create();", ended(254, /create\(\) of node:domain/)],
   ["process.binding('constants');", QUIET],
   ["process.binding('fs');", ended(254, /process.binding\('fs'\)/)],
-  ["(await import('node:v8')).getHeapSnapshot().resume();", ended(0, /! .*heap snapshot/)],
+  ["(await import('node:v8')).getHeapSnapshot().resume();", ended(254, /getHeapSnapshot\(\) of node:v8/)],
+  ["const v8 = await import('node:v8'); v8.setHeapSnapshotNearHeapLimit(1); v8.takeCoverage();", QUIET],
+  ["(await import('node:v8')).setFlagsFromString('--prof');", ended(254, /the V8 flag --prof/)],
+  [
+    "new (await import('node:inspector/promises')).Session().connect();",
+    ended(254, /a Session of node:inspector/),
+  ],
+  [
+    "(await import('node:vm')).runInNewContext('Date.now()', new Proxy({}, {}));",
+    ended(254, /a Proxy as a context/),
+  ],
+  ["(await import('node:module')).register('ts-node/esm', import.meta.url);", QUIET],
   [
     "(await import('node:perf_hooks')).createSlidingWindowHistogram({ chunks: 2, recordsPerChunk: 9 });",
     QUIET,
@@ -173,7 +184,7 @@ test.each([
   ],
   [
     "(await import('node:module')).register('./hooks.mjs');",
-    ended(0, /! the simulator ignored the hooks that/),
+    ended(254, /register\(\) of node:module.*use registerHooks/),
   ],
   ["(await import('node:repl')).start();", ended(254, /start\(\) of node:repl/)],
   ['process._debugEnd();', ended(254, /of node:process/)],

@@ -75,6 +75,96 @@ test('`--import` loads the format of `import`, once', () =>
     'node_modules/tracing/a.mjs': "console.log('imported');",
   }));
 
+test('patches of `Module._load` and of `require`', () =>
+  expectSameOutput('node main.js', {
+    'main.js': `const Module = require('node:module'), { _load } = Module, { require: plain } = Module.prototype;
+      Module._load = function (name, ...rest) { return name === 'mock' ? 'a mock' : _load.call(this, name, ...rest); };
+      Module.prototype.require = function (name) { console.log(name, this.id === '.'); return plain.call(this, name); };
+      globalThis.mark = 'own';
+      console.log(require('./child.js'), require('./child.js') === require.cache[require.resolve('./child.js')].exports);
+      Object.assign(Module, { _load }).prototype.require = plain;`,
+    'child.js': "module.exports = [require('mock'), globalThis.mark, require('fs') === require('node:fs')];",
+  }));
+
+const HOOKS = `import { registerHooks } from 'node:module';
+  const isOwn = (url) => /app|text|virtual/.test(url.split('/').at(-1));
+  registerHooks({
+    resolve(name, context, next) {
+      if (name === 'virtual') return { url: new URL('virtual.mjs', import.meta.url).href, shortCircuit: true };
+      return next(name.replace('~/', './app-'), context);
+    },
+    load(url, context, next) {
+      if (url.endsWith('virtual.mjs')) return { format: 'module', source: 'export default await 7', shortCircuit: true };
+      if (!url.endsWith('.txt')) return next(url, context);
+      return { format: 'commonjs', source: 'module.exports = ' + JSON.stringify(String(next(url, { format: 'commonjs' }).source)) };
+    },
+  });
+  export const second = registerHooks({
+    load(url, context, next) {
+      const loaded = next(url, context);
+      if (isOwn(url)) console.log(url.split('/').at(-1), loaded.format);
+      return /app-/.test(url) ? { ...loaded, source: String(loaded.source).replace('@@', 'changed') } : loaded;
+    },
+  });`;
+
+test('the hooks of `registerHooks`', () =>
+  expectSameOutput('node main.js', {
+    'hooks.mjs': HOOKS,
+    'start.mjs': `import { second } from './hooks.mjs';
+      import early from './app-early.mjs';
+      import { createRequire, registerHooks } from 'node:module';
+      const require = createRequire(import.meta.url);
+      console.log(early, (await import('~/late.mjs')).default, (await import('virtual')).default);
+      console.log(require('~/plain.cjs'), require('./text.txt'), require('~/typed.cts'), require.resolve('~/plain.cjs'));
+      second.deregister();
+      console.log(require('~/last.cjs'), import.meta.resolve('~/late.mjs'));
+      using rude = registerHooks({ resolve: () => ({ url: 'node:fs' }) });
+      try { require('other') } catch ({ code }) { console.log(code) }`,
+    'main.js': "import('./start.mjs').then(() => process.env.IS_REAL || import('./server.mjs')); return;",
+    'app-early.mjs': "export default '@@';",
+    'app-late.mjs': "import inner from '~/inner.mjs'; export default ['@@', inner];",
+    'app-inner.mjs': "export default await '@@';",
+    'app-plain.cjs': "module.exports = '@@';",
+    'app-typed.cts': "module.exports = '@@' as string;",
+    'app-last.cjs': "module.exports = '@@';",
+    'text.txt': 'a note',
+  }));
+
+test('a hook of `--import` applies to the entry and its imports', () =>
+  expectSameOutput('node --import ./hooks.mjs app-main.mjs', {
+    'hooks.mjs': HOOKS.replace('if (isOwn(url))', 'if (false)'),
+    'app-main.mjs': `import seven from 'virtual'; import inner from '~/inner.mjs'; console.log('@@', seven, inner); ${SERVE}`,
+    'app-inner.mjs': "export default '@@';",
+  }));
+
+test('the hooks of a loader of TypeScript are left out, and a virtual URL is refused', async () => {
+  const { run } = project({
+    'node_modules/tsx/api.mjs': `import { register, registerHooks } from 'node:module';
+      register('./loader.mjs', import.meta.url);
+      registerHooks({ load() { throw new Error('needs a thread'); } });`,
+    'server.mjs': "import 'tsx/api.mjs'; await import('./typed.mts');",
+    'typed.mts': `enum Kind { One }\n${storeWith(ATOMIC)}`,
+    'virtual.mjs': `(await import('node:module')).registerHooks({ resolve: () => ({ url: 'virtual:a', shortCircuit: true }) });
+      await import('a');`,
+  });
+
+  expect(await run()).toEqual(QUIET);
+  expect(await run('system.command=node virtual.mjs')).toEqual(ended(254, /resolves to virtual:a/));
+});
+
+test('the flags for warnings, rejections and names', () =>
+  expectSameOutput(
+    'node --no-deprecation --disable-warning=A --unhandled-rejections=strict --dns-result-order=ipv6first main.js',
+    {
+      'main.js': `console.log(require('dns').getDefaultResultOrder(), process.noDeprecation);
+        for (const event of ['warning', 'uncaughtException', 'unhandledRejection'])
+          process.on(event, ({ message }) => console.log(event, message));
+        process.emitWarning('old', 'DeprecationWarning');
+        process.emitWarning('hidden', { code: 'A' });
+        setImmediate(() => Promise.reject(new Error('no')));`,
+    },
+  ));
+
 const EARLY = { 'early.cjs': "console.log('early', process.env.NODE_OPTIONS);" };
 
 test('NODE_OPTIONS of `--env-file`', () =>
@@ -98,11 +188,11 @@ test.each(['npm start -s', 'npx -q tool'])('the variables of `%s`', (command) =>
   }),
 );
 
-test('a flag that the simulator lacks is a caveat in a file, and refused in the plan', async () => {
+test('a flag that the simulator lacks is refused, also in a file', async () => {
   const { run } = project({ 'server.mjs': storeWith(ATOMIC), 'a.env': 'NODE_OPTIONS=--title x' });
 
   expect(await run('system.command=node --env-file=a.env server.mjs')).toEqual(
-    ended(0, /! the simulator ignored the Node.js flag --title/),
+    ended(254, /`--title` in NODE_OPTIONS/),
   );
   expect(await run('system.env={ NODE_OPTIONS: --title x }')).toEqual(
     ended(254, /`--title` in NODE_OPTIONS/),
@@ -153,8 +243,9 @@ test('finalizers run at the exit, unless they are unregistered', async () => {
 });
 
 test.each([
-  ["test('a', { skip: true }, fail); test.it.skip('b', fail); before(fail);", QUIET],
-  ["await describe('a', fail);", ended(0, /! a test .* was not run/)],
+  ["test('a', { skip: true }, fail); test.it.skip('b', fail); test.beforeEach(fail);", QUIET],
+  ["await describe('a', fail);", ended(254, /describe\(\) of node:test/)],
+  ['before(fail);', ended(254, /before\(\) of node:test/)],
   ['test.run();', ended(254, /run\(\) of node:test/)],
 ])('a server may declare `%s`', async (code, expected) => {
   const top = `import test, { before, describe } from 'node:test'; const fail = () => process.exit(1); ${code}`;

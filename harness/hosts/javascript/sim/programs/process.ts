@@ -10,15 +10,10 @@ import { formatPath } from '../../../../../platform/text/paths.ts';
 import type { NodeProgram, ProgramNode } from '../../../../../systems/program.ts';
 import { copiesOf } from '../../user-system.ts';
 import { uncallableAddon } from '../addons.ts';
+import { applyFlags } from '../globals/flags.ts';
 import { exitProcess, loadEnvFile } from '../globals/process.ts';
-import { LOCKSTEP_ADVICE, runAsHarness, type RunningNode } from '../guard.ts';
-import {
-  parseCommand,
-  parseNodeOptions,
-  parseStoredOptions,
-  type NodeCommand,
-  type ParsedCommand,
-} from './command.ts';
+import { LOCKSTEP_ADVICE, refuse, runAsHarness, type RunningNode } from '../guard.ts';
+import { parseCommand, parseNodeOptions, type NodeCommand, type ParsedCommand } from './command.ts';
 
 /** One start of a node, with all placeholders expanded. */
 export interface Launch extends NodeCommand {
@@ -45,7 +40,7 @@ export function launchOf(program: NodeProgram, node: ProgramNode, folder: string
   );
   const cwd = command.packageFolder ?? given.cwd ?? node.data;
   const env = { ...given.env, ...command.variables };
-  if (env['NODE_OPTIONS'] !== env['npm_config_node_options']) accepted(parseNodeOptions(env['NODE_OPTIONS']));
+  accepted(parseNodeOptions(env['NODE_OPTIONS']));
 
   const files = program.files?.(node) ?? {};
   const outside = Object.keys(files).find((name) => !resolve(node.data, name).startsWith(node.data + sep));
@@ -110,8 +105,10 @@ export function startProcess(node: RunningNode, launch: Launch): void {
 
   // A plain read would count as one by the program (`environment.ts`).
   const options = Object.getOwnPropertyDescriptor(own.env, 'NODE_OPTIONS')?.value as string | undefined;
-  const { preloads, usesTsx, ignored } = parseStoredOptions(options ?? '');
-  for (const flag of ignored) node.escapes.add(`flag ${flag} in NODE_OPTIONS`);
+  const inherited = parseNodeOptions(options);
+  if ('problem' in inherited) refuse(inherited.problem, `remove it, or ${LOCKSTEP_ADVICE}`);
+  const { preloads, usesTsx } = inherited;
+  applyFlags(node, [...inherited.flags, ...flags]);
 
   const copies = runAsHarness(() => copiesOf(main));
   copies.graph.usesTsx = launch.usesTsx || usesTsx;
