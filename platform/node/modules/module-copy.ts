@@ -1,12 +1,12 @@
 /** One evaluation of a module graph. A *copy* has fresh variables in every module that is not shared, as a new process would. */
-import { createRequire, isBuiltin } from 'node:module';
+import { isBuiltin } from 'node:module';
 import { dirname, isAbsolute, resolve as resolvePath } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { formatPath } from '../../text/paths.ts';
 import { CommonJs, type CommonJsModule, type Loader } from './common-js.ts';
 import { importResolver, requireResolver, type CompiledModule, type ModuleScope } from './compile.ts';
 import { ModuleHooks, type HookList, type Request } from './hooks.ts';
-import type { ModuleGraph, ModuleKind } from './module-graph.ts';
+import { requireNatively, type ModuleGraph, type ModuleKind } from './module-graph.ts';
 import {
   callableNamespace,
   commonJsNamespace,
@@ -365,7 +365,7 @@ export class ModuleCopy {
       this.#commonJs.hookOf(target) !== undefined && !this.#graph.isNative(target);
     const isCopied = this.#kindOf(target) !== 'shared' || this.#instances.has(target) || isHooked();
     const instance = this.#standIn(target) ?? (isCopied ? this.#evaluate(target, parent) : undefined);
-    if (instance === undefined) return this.#loadShared(target, () => requireNatively(target) as unknown);
+    if (instance === undefined) return this.#loadShared(target, () => requireNatively(target));
 
     const { exports } = instance.module;
     return Object.hasOwn(Object(exports) as object, 'module.exports')
@@ -422,5 +422,3 @@ export class ModuleCopy {
     return name === 'node:module' ? this.#commonJs.exports : this.#context.builtIn?.(name);
   }
 }
-
-const requireNatively = createRequire(import.meta.url);

@@ -20,6 +20,12 @@ const FAULTLINE_FOLDERS = ['dist/', 'checkers/porcupine/dist/'].map(packagePath)
 export const isFaultlineFile = (file: string): boolean =>
   FAULTLINE_FOLDERS.some((folder) => file.startsWith(folder)) || packageNameOf(file) === 'faultline';
 
+const requireFile = createRequire(import.meta.url);
+
+/** A built-in module bypasses `require`, whose patches belong to a copy. */
+export const requireNatively = (target: string): unknown =>
+  isBuiltin(target) ? process.getBuiltinModule(target) : requireFile(target);
+
 export class ModuleGraph {
   readonly root: string;
   /** Whether tsx would load the modules. Set it before the first is compiled. */
@@ -142,7 +148,7 @@ export class ModuleGraph {
 
   sharedModule(target: string): Exports {
     if (!this.#sharedModules.has(target)) {
-      const exports = createRequire(this.root)(target) as Exports | undefined;
+      const exports = requireNatively(target) as Exports | undefined;
       const isNamespace = Object.prototype.toString.call(exports) === '[object Module]';
       this.#sharedModules.set(target, isNamespace ? exports! : commonJsNamespace(exports));
     }

@@ -83,7 +83,7 @@ test('patches of `Module._load` and of `require`', () =>
       globalThis.mark = 'own';
       console.log(require('./child.js'), require('./child.js') === require.cache[require.resolve('./child.js')].exports);
       Object.assign(Module, { _load }).prototype.require = plain;`,
-    'child.js': "module.exports = [require('mock'), globalThis.mark, require('fs') === require('node:fs')];",
+    'child.js': "module.exports = [require('mock'), globalThis.mark, require('os') === require('node:os')];",
   }));
 
 const HOOKS = `import { registerHooks } from 'node:module';
