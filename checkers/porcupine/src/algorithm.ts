@@ -4,7 +4,7 @@
  */
 import type { Budget } from './budget.ts';
 import type { PartitionOperations, Model, Operation } from './model.ts';
-import type { AlgorithmName } from './result.ts';
+import type { AlgorithmName, SearchReason } from './result.ts';
 import type { Columns } from './structures/rows.ts';
 import type { History, UndecidedResult } from './zones/history.ts';
 
@@ -17,24 +17,26 @@ export type AlgorithmResult =
       readonly witness: readonly number[];
       readonly rowLinearization?: RowLinearization | undefined;
     }
-  | ({ readonly kind: 'invalid' } & Refutation)
+  | InvalidResult
   /** The algorithm does not apply or could not decide, so another algorithm must be tried. */
   | UndecidedResult;
+
+export type InvalidResult = { readonly kind: 'invalid' } & Refutation;
 
 /** What a search knows about the violation that it has found. The reducers start from this. */
 export interface Refutation {
   /** Ids of a few operations that are probably enough to show it. A search that has tried every order has none. */
-  readonly suspects?: readonly number[];
-  /** Absent if the suspects merely have no order. */
-  readonly reason?: SearchReason | undefined;
+  readonly suspects: readonly number[];
+  readonly reason: { readonly is: PlainReason } | ImpossibleResult;
 }
 
-export type SearchReason =
-  /** No operation is left to supply a state that a suspect needs (`jit/supply.ts`). */
-  | { readonly is: 'no supplier' }
-  /** The suspects have no order after the first of them, whatever came before it (`shared/window.ts`). */
-  | { readonly is: 'window' }
-  | ImpossibleResult;
+export type PlainReason = Exclude<SearchReason, ImpossibleResult['is']>;
+
+export const refutedBy = (is: PlainReason, suspects: Iterable<number> = []): InvalidResult => ({
+  kind: 'invalid',
+  suspects: [...suspects],
+  reason: { is },
+});
 
 export interface ImpossibleResult {
   readonly is: 'impossible result';

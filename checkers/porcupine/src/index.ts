@@ -81,6 +81,7 @@ export type {
   FinalConfiguration,
   InFlightOperation,
   KeptOperation,
+  SearchReason,
   UnknownReason,
 } from './result.ts';
 export { Recording, type RecordingOptions } from './recording.ts';

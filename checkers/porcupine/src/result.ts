@@ -10,6 +10,25 @@ import type { Verdict } from './model.ts';
  */
 export type AlgorithmName = 'general' | 'jit' | 'zones' | 'distinct';
 
+/** Why a search has found a history invalid. */
+export type SearchReason =
+  /** An operation found a state or an element that no operation can have supplied by then. */
+  | 'never supplied'
+  /** Two operations used up what was supplied once. */
+  | 'used twice'
+  /** The results put some operations in an order that contradicts their times, or itself. */
+  | 'cycle'
+  /** A state or an element was certainly present throughout an operation that missed it. */
+  | 'missed'
+  /** Too few operations are left to supply the states that were found (`jit/supply.ts`), or to remove the elements that were gone. */
+  | 'no supplier'
+  | 'no remover'
+  /** Some operations have no order after the first of them, whatever came before it (`shared/window.ts`). */
+  | 'window'
+  /** One result is outside its bounds, or impossible in a part of the object. */
+  | 'impossible result'
+  | 'every order fails';
+
 export interface CheckOptions {
   /** Whether to test the `step` of a custom model, and to give no verdict if it is defective. Defaults to true. */
   readonly audit?: boolean;
@@ -142,6 +161,8 @@ export interface Counterexample {
   readonly minimal: boolean;
   /** True if a search without the model's hints also finds the counterexample invalid. */
   readonly confirmed: boolean;
+  /** The reason of the search from which the reducer has started. */
+  readonly refutation: SearchReason;
   /** The method that has shortened the history (`counterexample/counterexample.ts`). */
   readonly reducer: string;
 }

@@ -1,4 +1,5 @@
 /** Builds a counterexample with a projection of the model (`models/reasoning.ts`), in which few operations are relevant. */
+import { refutedBy } from '../algorithm.ts';
 import type { Model, Operation } from '../model.ts';
 import { projectionsFor } from '../models/reasoning.ts';
 import { isPartInvalid, suspectsFor } from '../shared/suspects.ts';
@@ -14,6 +15,9 @@ const LATEST_UPDATES = 8;
 /** The reads of a part are first taken from this many operations before the violation. */
 const LATEST_OPERATIONS = 500;
 
+/** What refutes the whole object says nothing about a part. */
+const ANY_ORDER = refutedBy('every order fails');
+
 /** Tries each projection in which the result of the blocked operation can be wrong, starting with the one that the search has found. */
 export function* projectionDrafts<I, O>({
   model: whole,
@@ -25,7 +29,7 @@ export function* projectionDrafts<I, O>({
   const { blockedOperation, longestLinearization } = found;
   const known = impossibleResultOf(found);
   if (longestLinearization.length <= SHORT_HISTORY) return;
-  const violation = { blockedOperation, longestLinearization };
+  const violation = { ...ANY_ORDER, blockedOperation, longestLinearization };
   const isFound = ({ part }: { part: string }): number => Number(part === known?.part);
 
   for (const { model, part, refute, hasInitialState } of projectionsFor(whole, blockedOperation).toSorted(
@@ -73,7 +77,7 @@ export function* suspectedPartDrafts<I, O>({
     );
     const byId = new Map([...own, blockedOperation].map((one) => [one.id, one]));
     const order = longestLinearization.filter((id) => byId.has(id));
-    return { blockedOperation, longestLinearization: order, operations: [...byId.values()] };
+    return { ...ANY_ORDER, blockedOperation, longestLinearization: order, operations: [...byId.values()] };
   };
   const prove = (model: Model<unknown, I, O>, violation: InvalidPrefix<I, O>): Draft<I, O> | undefined => {
     const candidates = new Set(violation.longestLinearization.slice(-LATEST_UPDATES));

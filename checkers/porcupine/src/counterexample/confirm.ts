@@ -52,7 +52,7 @@ export function confirm<I, O>(
   { model, operations, needed, extraWork, ...scope }: Draft<I, O>,
   blocked: number,
   budget: Budget,
-): Omit<Counterexample, 'reducer'> | undefined {
+): Omit<Counterexample, 'refutation' | 'reducer'> | undefined {
   const search = (ticks: number, hints: boolean): FinalPlace | 'valid' | undefined =>
     recheckCounterexample(model, operations, blocked, budget.subBudgetByWork(ticks), hints);
   const withoutHints = hasTooManyOrders(model, operations)

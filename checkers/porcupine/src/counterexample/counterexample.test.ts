@@ -1,6 +1,6 @@
 /** Tests the search for a minimal counterexample: its fallback if the budget runs out, and its treatment of a failed cas. */
 import { expect, test, vi } from 'vitest';
-import type { SearchReason } from '../algorithm.ts';
+import { refutedBy, type Refutation } from '../algorithm.ts';
 import { Budget, OutOfBudget } from '../budget.ts';
 import { checkOperations } from '../check.ts';
 import { ILLEGAL, type Model, type Operation } from '../model.ts';
@@ -40,7 +40,11 @@ function counterexampleOf(suspects: readonly number[], starved: number) {
   vi.spyOn(budget, 'subBudgetByWork').mockImplementation(() =>
     trials++ < starved ? new SpentBudget({}) : new Budget({}),
   );
-  const found = { blockedOperation: operations[40]!, suspects, longestLinearization: [] };
+  const found = {
+    ...refutedBy('cycle', suspects),
+    blockedOperation: operations[40]!,
+    longestLinearization: [],
+  };
   return buildCounterexample({
     model: modelOf('register'),
     history: operations,
@@ -79,16 +83,16 @@ test('a proof starts from the bound that the search has found, and not from a ne
   );
   const observer = history[40]!;
   const bound = { anchor: history[37]!, updates: [history[38]!], observer };
-  const idsOfProof = (reason?: SearchReason): readonly number[] =>
+  const idsOfProof = (reason: Refutation['reason']): readonly number[] =>
     buildCounterexample({
       model: modelOf('counter'),
       history,
-      found: { blockedOperation: observer, longestLinearization: [], reason },
+      found: { blockedOperation: observer, longestLinearization: [], suspects: [], reason },
       budget: new Budget({}),
       verdictWork: 0,
     }).operations.map(({ id }) => id);
 
-  expect(idsOfProof()).toEqual([39, 40]);
+  expect(idsOfProof({ is: 'every order fails' })).toEqual([39, 40]);
   expect(idsOfProof({ is: 'impossible result', observer: 40, bound })).toEqual([37, 40]);
   expect(idsOfProof({ is: 'impossible result', observer: 39, bound })).toEqual([39, 40]);
 });

@@ -24,7 +24,7 @@ const MIN_LENGTH_FOR_TAIL = 60;
 export function buildCounterexample<I, O>(task: Task<I, O>): Counterexample {
   for (const [reducer, draft] of draftsFor(task)) {
     const proof = draft && confirm(draft, task.found.blockedOperation.id, task.budget);
-    if (proof) return { ...proof, reducer };
+    if (proof) return { ...proof, refutation: task.found.reason.is, reducer };
   }
   throw new Error('a search without hints finds the history valid');
 }

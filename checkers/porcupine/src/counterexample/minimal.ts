@@ -135,7 +135,7 @@ class MinimalSearch<S, I, O> {
       if (this.#remainingWork < 0) throw new OutOfBudget('timeout', 'too many checks');
       // With few values, nearly every operation is relevant to every other, and the searches below would not finish.
       const { reason } = this.#violation;
-      if (reason?.is === 'no supplier' || reason?.is === 'window') {
+      if (reason.is === 'no supplier' || reason.is === 'window') {
         const compiled = (this.#compiled ??= compile(this.#model, operations, budget));
         if (findUnsuppliedState(compiled, (at) => keptIds.has(operations[compiled.positions[at]!]!.id)))
           return undefined;

@@ -59,7 +59,7 @@ export function impossibleResultOf({
   reason,
   blockedOperation,
 }: FirstViolation<unknown, unknown>): ImpossibleResult | undefined {
-  return reason?.is === 'impossible result' && reason.observer === blockedOperation.id ? reason : undefined;
+  return reason.is === 'impossible result' && reason.observer === blockedOperation.id ? reason : undefined;
 }
 
 /** Returns the operation with an unknown outcome, or an empty array if the operation is read-only. */
@@ -93,7 +93,7 @@ export function firstViolation<S, I, O>(
   let shownBy = refutation;
   // The few completions before it have stopped the searches, and would stop those of their prefixes too.
   const suspect = progress.isLocated
-    ? completed.findLast((at) => operations.at(at)!.id === refutation.suspects![0])
+    ? completed.findLast((at) => operations.at(at)!.id === refutation.suspects[0])
     : undefined;
   if (suspect !== undefined)
     return { blockedOperation: operations.at(suspect)!, longestLinearization, ...shownBy };

@@ -39,6 +39,7 @@ test('the operations that are left out never decide whether the candidates are l
       const { operations, candidates } = relevantPrefix(model, history, {
         blockedOperation,
         suspects,
+        reason: { is: 'cycle' } as const,
         longestLinearization: [],
       })!;
       const areLegal = (others: readonly Operation[]): boolean =>

@@ -19,7 +19,7 @@ export function relevantPrefix<S, I, O>(
   history: Operations<I, O>,
   violation: FirstViolation<I, O>,
 ): InvalidPrefix<I, O> | undefined {
-  const { blockedOperation, suspects = [], longestLinearization } = violation;
+  const { blockedOperation, suspects, longestLinearization } = violation;
   const ids = new Set([blockedOperation.id, ...suspects]);
   if (suspects.length === 0) for (const id of longestLinearization.slice(-LATEST_CANDIDATES)) ids.add(id);
 

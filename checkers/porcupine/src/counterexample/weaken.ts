@@ -55,7 +55,7 @@ class CounterexampleShrinker<S, I, O> {
 
   constructor(
     model: Model<S, I, O>,
-    { operations, blockedOperation, suspects = [] }: InvalidPrefix<I, O>,
+    { operations, blockedOperation, suspects }: InvalidPrefix<I, O>,
     budget: Budget,
   ) {
     this.#model = model;

@@ -101,8 +101,8 @@ function findVerdictError(
   // An element can be held up by a peek, or in a priority queue by a chain of others, that the suspects omit.
   if (model.name === 'least' || history.some(({ input }) => input.f === 'peek')) return undefined;
   const { suspects } = answer;
-  const suspectHistory = suspects && history.filter(({ id }) => suspects.includes(id));
-  return suspectHistory && isLinearizable(model, suspectHistory)
+  const suspectHistory = history.filter(({ id }) => suspects.includes(id));
+  return suspects.length > 0 && isLinearizable(model, suspectHistory)
     ? `it shows nothing: ${suspects.join()}`
     : undefined;
 }

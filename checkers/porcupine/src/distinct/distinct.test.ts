@@ -325,7 +325,7 @@ describe('invalid collection histories and their responsible operations', () => 
     (kind, _, suspects, drawing) => {
       const answer = decide(kind, drawing);
       expect(answer.kind).toBe('invalid');
-      if (answer.kind === 'invalid') expect(answer.suspects?.toSorted()).toEqual(suspects);
+      if (answer.kind === 'invalid') expect(answer.suspects.toSorted()).toEqual(suspects);
     },
   );
 });

@@ -7,7 +7,7 @@
  * end of each test that found it, and after the start of each test that missed it. Those tests can then be placed
  * independently of other elements. Apart from sorting, the time is linear in the number of elements read.
  */
-import type { AlgorithmResult } from '../algorithm.ts';
+import { refutedBy, type AlgorithmResult } from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
 import type { Collection, ElementKey, Operation } from '../model.ts';
 import { assignLayers, type SetRead, type SetStep } from './layers.ts';
@@ -56,7 +56,7 @@ export function checkGrowOnlySet<I, O>(
   }
   for (const { element, isPresent, span } of looks) {
     const elementOperations = operationsByElement.get(element);
-    if (isPresent && !elementOperations) return { kind: 'invalid', suspects: [span.id] };
+    if (isPresent && !elementOperations) return refutedBy('never supplied', [span.id]);
     if (isPresent) elementOperations!.found.push(span);
     else elementOperations?.missed.push(span);
     if (!isPresent) loose.push({ id: span.id, at: span.call });
@@ -96,7 +96,7 @@ function decideGrowOnly(
         ...next.step.evidenceIds,
         ...(interveningRead ? [interveningRead.id] : []),
       ];
-      return { kind: 'invalid', suspects: [...new Set(suspects)] };
+      return refutedBy('cycle', new Set(suspects));
     }
     placedPoints.push({ id: next.step.id, at });
     for (const { id, call } of foundByInsertion.get(next.step.id) ?? [])

@@ -63,7 +63,7 @@ describe.each(CASES.filter(([kind]) => kind === 'fifo' || kind === 'lifo'))('%s,
         new Budget(LONG_TIMEOUT),
       ).run();
       expect(answer.kind).toBe('invalid');
-      if (answer.kind === 'invalid') expect(answer.suspects!.length).toBeLessThan(300);
+      if (answer.kind === 'invalid') expect(answer.suspects.length).toBeLessThan(300);
     },
   );
 });

@@ -1,5 +1,5 @@
 /** Layers of a grow-only set. A layer holds the elements that were added between two consecutive observed sets. */
-import type { AlgorithmResult } from '../algorithm.ts';
+import { refutedBy, type AlgorithmResult } from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
 import type { ElementKey } from '../model.ts';
 
@@ -53,7 +53,7 @@ export function assignLayers(
     for (const element of elements) {
       budget.tick();
       const insert = numbers.get(element);
-      if (insert === undefined) return { kind: 'invalid', suspects: [step.id] };
+      if (insert === undefined) return refutedBy('never supplied', [step.id]);
       if (lastFound[insert] === i) return undecidedForDuplicate(step, element);
       lastFound[insert] = i;
       if (layerOf[insert] !== 0) missing--;
@@ -64,7 +64,7 @@ export function assignLayers(
     }
     // The reads do not form a chain: this read is at least as large as the previous read, but lacks one of its
     // elements.
-    if (missing > 0) return { kind: 'invalid', suspects: [bySize[i - 1]!.step.id, step.id] };
+    if (missing > 0) return refutedBy('cycle', [bySize[i - 1]!.step.id, step.id]);
     steps.push({ step, layer: layer + 1 });
     size = elements.length;
   }

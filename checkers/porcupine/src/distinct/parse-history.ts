@@ -6,6 +6,7 @@
  * - every insertion of unknown outcome is omitted, unless a known removal or peek returned its element;
  * - every removal of unknown outcome either removes an element that was certainly inserted or is omitted.
  */
+import { refutedBy, type InvalidResult, type PlainReason } from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
 import type { Collection, ElementKey, Operation } from '../model.ts';
 
@@ -37,9 +38,7 @@ export interface ParsedHistory {
   readonly noOps: readonly Span[];
 }
 
-export type ParseFailure =
-  | { readonly kind: 'undecided'; readonly why: string }
-  | { readonly kind: 'invalid'; readonly suspects: readonly number[] };
+export type ParseFailure = { readonly kind: 'undecided'; readonly why: string } | InvalidResult;
 
 export function parseHistory<I, O>(
   collection: Collection<I, O>,
@@ -91,23 +90,25 @@ export function parseHistory<I, O>(
         );
     }
   }
-  if (twice) return invalidResult(twice);
+  if (twice) return invalidResult('used twice', twice);
   const stays: ElementSpan[] = [];
   let matched = 0;
   for (const [element, insert] of inserts) {
     const remove = removes.get(element);
     const peeks = peeksByElement.get(element);
     if (remove) matched++;
-    if (remove && remove.return < insert.call) return invalidResult([insert, remove]);
+    if (remove && remove.return < insert.call) return invalidResult('never supplied', [insert, remove]);
     const early = peeks?.find((peek) => peek.return < insert.call);
-    if (early) return invalidResult([insert, early]);
+    if (early) return invalidResult('never supplied', [insert, early]);
     const late = remove && peeks?.find((peek) => remove.return < peek.call);
-    if (late) return invalidResult([insert, remove, late]);
+    if (late) return invalidResult('cycle', [insert, remove, late]);
     if (remove || peeks || insert.return !== Infinity) stays.push({ key: element, insert, remove, peeks });
   }
   if (matched < removes.size)
-    for (const [element, remove] of removes) if (!inserts.has(element)) return invalidResult([remove]);
-  for (const [element, peeks] of peeksByElement) if (!inserts.has(element)) return invalidResult([peeks[0]!]);
+    for (const [element, remove] of removes)
+      if (!inserts.has(element)) return invalidResult('never supplied', [remove]);
+  for (const [element, peeks] of peeksByElement)
+    if (!inserts.has(element)) return invalidResult('never supplied', [peeks[0]!]);
   return {
     kind: 'reading',
     elementSpans: stays,
@@ -121,6 +122,9 @@ function undecidedResult(reason: string): ParseFailure {
   return { kind: 'undecided', why: reason };
 }
 
-function invalidResult(suspects: readonly Span[]): ParseFailure {
-  return { kind: 'invalid', suspects: suspects.map(({ id }) => id) };
+function invalidResult(reason: PlainReason, suspects: readonly Span[]): ParseFailure {
+  return refutedBy(
+    reason,
+    suspects.map(({ id }) => id),
+  );
 }

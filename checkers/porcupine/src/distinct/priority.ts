@@ -9,7 +9,7 @@
  * so when every such element gets the earliest of those removals, or if they come too late for the deadlines that this
  * implies. Otherwise the algorithm guesses which removal took which element. If no guess works, the history is undecided.
  */
-import type { AlgorithmResult } from '../algorithm.ts';
+import { refutedBy, type AlgorithmResult } from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
 import { countBelow, countUpTo } from './ascending.ts';
 import { FreeTimes } from './free-times.ts';
@@ -49,7 +49,7 @@ export function checkPriorityQueueHistory(history: ParsedHistory, budget: Budget
 
   let placement = placeWith(() => takes[0]);
   const [failure] = [...placement.failures].sort((a, b) => a.span.return - b.span.return);
-  if (failure) return { kind: 'invalid', suspects: suspectsOf(failure, elements, takes[0]) };
+  if (failure) return refutedBy('missed', suspectsOf(failure, elements, takes[0]));
   if (takes.length === 0) return toLinearization(placement, history);
 
   const deadlines = computeDeadlines(elements, placement.observations, times);
@@ -57,7 +57,7 @@ export function checkPriorityQueueHistory(history: ParsedHistory, budget: Budget
     // Pair the earliest deadline with the earliest call. If this pairing misses a deadline, every pairing does.
     const due = [...deadlines].sort(([a, one], [b, other]) => (one === other ? a - b : one - other));
     if (due.some(([, time], i) => time < (takes[i]?.call ?? Infinity))) {
-      if (guess === 0) return { kind: 'invalid' };
+      if (guess === 0) return refutedBy('no remover');
       break;
     }
 

@@ -16,7 +16,7 @@
  * and v must be inserted before a time at which no element is certainly present, then so must u. For unknown outcomes,
  * see `parse-history.ts` and `lifetime.ts`.
  */
-import type { AlgorithmResult } from '../algorithm.ts';
+import { refutedBy, type AlgorithmResult } from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
 import { findFifoOrder } from './fifo.ts';
 import { assignLifetimes, narrowByPeeks, type Lifetime } from './lifetime.ts';
@@ -118,8 +118,9 @@ function invalidResult(
     }
   }
   const called = unknownRemovals.filter(({ call }) => call <= end);
-  if (last === -Infinity || called.length === 0) return { kind: 'invalid', suspects: [...suspects] };
+  if (last === -Infinity || called.length === 0)
+    return refutedBy(seenSpans.length > 0 ? 'missed' : 'cycle', suspects);
   for (const insert of left) if (insert.return <= last) suspects.add(insert.id);
   for (const { id } of called) suspects.add(id);
-  return { kind: 'invalid', suspects: [...suspects] };
+  return refutedBy('no remover', suspects);
 }

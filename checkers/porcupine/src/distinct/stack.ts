@@ -8,7 +8,7 @@
  * deadlines. Otherwise the algorithm guesses which pop removed which element. If no guess works, the history is
  * undecided.
  */
-import type { AlgorithmResult } from '../algorithm.ts';
+import { refutedBy, type AlgorithmResult } from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
 import { computeDeadlines, type Deadline } from './deadlines.ts';
 import { computeLifetime, type Lifetime } from './lifetime.ts';
@@ -46,7 +46,7 @@ function assignUnknownPops(
   let left = computeDeadlines(parsedHistory, budget);
   // Pair the earliest deadline with the earliest call. If this pairing misses a deadline, every pairing does.
   const isLate = ({ time }: Deadline, i: number): boolean => time < (calledSpans[i]?.call ?? Infinity);
-  if (left.some(isLate)) return { kind: 'invalid' };
+  if (left.some(isLate)) return refutedBy('no remover');
   for (let attempt = 0; attempt < MAX_GUESSES && !left.some(isLate); attempt++) {
     const assignedRemovals = new Map(left.map(({ element }, i) => [element, calledSpans[i]]));
     const answer = orderAsStack(
@@ -162,5 +162,5 @@ function invalidResult(lifetimes: readonly Lifetime[], ...seenSpans: readonly Sp
     suspects.add(insert.id);
     if (remove) suspects.add(remove.id);
   }
-  return { kind: 'invalid', suspects: [...suspects] };
+  return refutedBy(seenSpans.length > 0 ? 'missed' : 'cycle', suspects);
 }

@@ -8,7 +8,13 @@
  * has fewer subsets to try. Either search can decide the history, but each is exponentially slower than the other on
  * some histories.
  */
-import type { Algorithm, AlgorithmResult, Progress, ResumableAlgorithm } from '../algorithm.ts';
+import {
+  refutedBy,
+  type Algorithm,
+  type AlgorithmResult,
+  type Progress,
+  type ResumableAlgorithm,
+} from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
 import type { PartitionOperations, Model } from '../model.ts';
 import { buildSearchLayout } from './layout.ts';
@@ -61,7 +67,7 @@ export class GeneralAlgorithm<S, I, O> implements Algorithm, ResumableAlgorithm 
       const share = search.unknownOutcomeStrategy === 'early' ? EARLY_SHARE : 1 - EARLY_SHARE;
       const found = search.run(this.#searches.length === 1 ? work : share * work);
       if (found === true) return { kind: 'valid', witness: search.longestLinearization };
-      if (found === false) return { kind: 'invalid' };
+      if (found === false) return refutedBy('every order fails');
     }
     return undefined;
   }

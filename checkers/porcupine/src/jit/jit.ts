@@ -2,6 +2,7 @@
 import {
   LazyLinearization,
   NO_PROGRESS,
+  refutedBy,
   type ResumableAlgorithm,
   type Algorithm,
   type AlgorithmResult,
@@ -86,14 +87,14 @@ export class JitAlgorithm<S, I, O> implements Algorithm, ResumableAlgorithm {
     const proof = this.#search ? undefined : findUnsuppliedState(problem);
     if (proof) {
       this.#proof = Int32Array.from(proof, (operation) => problem.positions[operation]!);
-      return { kind: 'invalid', suspects: idsOf(problem, this.#proof), reason: { is: 'no supplier' } };
+      return refutedBy('no supplier', idsOf(problem, this.#proof));
     }
 
     this.#search ??= new Search(problem, this.#budget);
     const isValid = this.#search.run(work);
     if (isValid === undefined) return undefined;
     this.#hasFailed = !isValid;
-    return isValid ? this.linearizationOf(this.#search.choices) : { kind: 'invalid' };
+    return isValid ? this.linearizationOf(this.#search.choices) : refutedBy('every order fails');
   }
 
   linearizationOf(path: SearchPath): AlgorithmResult {
@@ -134,7 +135,7 @@ export class JitAlgorithm<S, I, O> implements Algorithm, ResumableAlgorithm {
       explainedCount: prefix.events.length - prefix.positions.length,
       longestLinearization: idsOf(prefix, positionsOf(prefix, search.choices)),
       isMaximal: true,
-      refutation: { suspects: idsOf(prefix, proof), reason: { is: 'no supplier' } },
+      refutation: refutedBy('no supplier', idsOf(prefix, proof)),
     };
   }
 

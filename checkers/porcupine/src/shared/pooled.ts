@@ -3,7 +3,13 @@
  * subset of them. This one only counts them: any that was called may take effect again, as long as no more take effect
  * than were called. That allows every linearization and more, so its only verdict is `invalid`.
  */
-import { NO_PROGRESS, type AlgorithmResult, type Progress, type ResumableAlgorithm } from '../algorithm.ts';
+import {
+  NO_PROGRESS,
+  refutedBy,
+  type AlgorithmResult,
+  type Progress,
+  type ResumableAlgorithm,
+} from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
 import type { SearchProblem } from '../jit/compile.ts';
 import { Search } from '../jit/search.ts';
@@ -28,7 +34,9 @@ export class PooledSearch implements ResumableAlgorithm {
   resume(work: number): AlgorithmResult | undefined {
     const isPossible = this.#search.run(work);
     if (isPossible === undefined) return undefined;
-    return isPossible ? { kind: 'undecided', why: 'enough outcomes are unknown' } : { kind: 'invalid' };
+    return isPossible
+      ? { kind: 'undecided', why: 'enough outcomes are unknown' }
+      : refutedBy('every order fails');
   }
 
   progress(): Progress {

@@ -98,7 +98,7 @@ export class SharedSearch<S, I, O> implements Algorithm {
 
       const { name, why, isLocal = false } = entry.contestant;
       if (why !== undefined) this.decidedBy = { name, why };
-      this.#isInvalidUpToSuspects = isLocal && result.kind === 'invalid' && result.suspects!.length > 0;
+      this.#isInvalidUpToSuspects = isLocal && result.kind === 'invalid' && result.suspects.length > 0;
       this.#isLocated = entry.search instanceof ProjectionSearch;
       return result;
     }

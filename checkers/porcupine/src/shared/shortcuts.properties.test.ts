@@ -110,5 +110,5 @@ test('a window that starts at a wrong read blames that read, not the correct one
   );
   // Report six completions as linearizable, so that the first window tried starts at the wrong read (operation 5).
   const result = new WindowSearch(modelOf('counter'), history, new Budget({}), () => 6).resume(100_000);
-  expect(result?.kind === 'invalid' && Math.max(...result.suspects!)).toBe(5);
+  expect(result?.kind === 'invalid' && Math.max(...result.suspects)).toBe(5);
 });

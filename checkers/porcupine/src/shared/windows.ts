@@ -3,7 +3,14 @@
  * any search has come, so only windows that end later are tried. Half of the work goes to those around that place, where
  * a violation would have stopped the searches. The other half sweeps over the rest, in ever longer windows.
  */
-import { NO_PROGRESS, type AlgorithmResult, type Progress, type ResumableAlgorithm } from '../algorithm.ts';
+import {
+  NO_PROGRESS,
+  refutedBy,
+  type InvalidResult,
+  type AlgorithmResult,
+  type Progress,
+  type ResumableAlgorithm,
+} from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
 import { countBelow, countUpTo } from '../distinct/ascending.ts';
 import { compile, isUnknown } from '../jit/compile.ts';
@@ -113,11 +120,7 @@ export class WindowSearch<S, I, O> implements ResumableAlgorithm {
   }
 
   /** For an invalid window, the suspects end with its first completion that cannot be explained, if that is found. */
-  *#examine(
-    anchor: Operation<I, O>,
-    end: number,
-    work: number,
-  ): Steps<Extract<AlgorithmResult, { kind: 'invalid' }> | undefined> {
+  *#examine(anchor: Operation<I, O>, end: number, work: number): Steps<InvalidResult | undefined> {
     if (!(yield* this.#isInvalid(this.#cutter.cut(anchor, end), work))) return undefined;
 
     // If the anchor's own result is wrong, the correct operations after it look wrong. A window that ends with it tells.
@@ -127,7 +130,7 @@ export class WindowSearch<S, I, O> implements ResumableAlgorithm {
       const earlier = anchors[position - back]!;
       if (earlier.return >= anchor.return) continue;
       const found = yield* this.#examine(earlier, anchor.return, work);
-      if (found?.suspects?.length) return found;
+      if (found?.suspects.length) return found;
     }
 
     let suspects: readonly number[] = [];
@@ -141,7 +144,7 @@ export class WindowSearch<S, I, O> implements ResumableAlgorithm {
         suspects = window.operations.filter((operation) => !isUnknown(operation)).map(({ id }) => id);
       } else low = middle + 1;
     }
-    return { kind: 'invalid', suspects, reason: { is: 'window' } };
+    return refutedBy('window', suspects);
   }
 
   /** Returns false if `work` is not enough to tell. */

@@ -68,7 +68,7 @@ export function buildBlocks(
     else if (nextVersion[before] === NONE) nextVersion[before] = v;
     else {
       const other = nextVersion[before]!;
-      return { suspects: [producer[v]!, producer[other]!, provenBy[v]!, provenBy[other]!] };
+      return { is: 'used twice', suspects: [producer[v]!, producer[other]!, provenBy[v]!, provenBy[other]!] };
     }
   }
 
@@ -88,8 +88,9 @@ export function buildBlocks(
       // No operation on a version may return before its producer is called, or before a call on an earlier version.
       const producingOperation = producer[v]!;
       if (producingOperation !== NONE && firstReturn[v]! < call[producingOperation]!)
-        return { suspects: [firstToReturn(v), producingOperation, provenBy[v]!] };
-      if (firstReturn[v]! < s) return { suspects: [firstToReturn(v), lastToCall(latest), provenBy[v]!] };
+        return { is: 'never supplied', suspects: [firstToReturn(v), producingOperation, provenBy[v]!] };
+      if (firstReturn[v]! < s)
+        return { is: 'cycle', suspects: [firstToReturn(v), lastToCall(latest), provenBy[v]!] };
       if (lastCall[v]! > s) {
         s = lastCall[v]!;
         latest = v;
@@ -98,7 +99,8 @@ export function buildBlocks(
     first[b] = f;
     last[b] = s;
   }
-  if (seen <= provenVersionCount) return { suspects: cycleEvidence(producer, evidence, root, nextVersion) };
+  if (seen <= provenVersionCount)
+    return { is: 'cycle', suspects: cycleEvidence(producer, evidence, root, nextVersion) };
   return {
     nextVersion,
     firstReturn,
@@ -137,7 +139,10 @@ function conflictOf(
   }
   for (const operation of [lateInA, lateInB]) if (operation !== NONE) suspects.push(operation);
   // Include the observers, which may be the only evidence of which version an append produced.
-  return { suspects: suspects.flatMap((operation) => [operation, provenBy[versionOf[operation]!]!]) };
+  return {
+    is: 'cycle',
+    suspects: suspects.flatMap((operation) => [operation, provenBy[versionOf[operation]!]!]),
+  };
 }
 
 /** Returns the operations that show a cycle: states that each derive from another, with no write to start the chain. */

@@ -10,14 +10,16 @@
  * read its result before the next write, so the history is linearizable without it, except that a failed cas may need
  * it.
  */
+import type { PlainReason } from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
 import type { History } from './history.ts';
 import { UNKNOWN_CAS, CAS, NONE, READ, UPDATE, WRITE } from '../structures/kinds.ts';
 import { NO_PRODUCER } from './texts.ts';
 import { INITIAL_VERSION, type Versions } from './versions.ts';
 
-/** The positions of the operations that show a violation. */
 export interface Violation {
+  readonly is: PlainReason;
+  /** The positions of the operations that show it. */
   readonly suspects: readonly number[];
 }
 
@@ -58,16 +60,17 @@ export function collectEvidence(
   const show = (version: number, observer: number): Violation | undefined => {
     for (let v = version; v !== INITIAL_VERSION && shownBy[v] === NONE;) {
       const producingOperation = producer[v]!;
-      if (call[producingOperation]! > until) return { suspects: [observer] };
+      if (call[producingOperation]! > until) return { is: 'never supplied', suspects: [observer] };
       shownBy[v] = observer;
       live++;
       const other = versionOf[producingOperation]!;
       // This is a violation: an append takes effect only once, but this append would have produced two versions.
-      if (other !== NONE) return { suspects: [observer, shownBy[other]!, producingOperation] };
+      if (other !== NONE)
+        return { is: 'used twice', suspects: [observer, shownBy[other]!, producingOperation] };
       versionOf[producingOperation] = v;
       const before = parentOf[v]!;
       if (before === NONE) return undefined;
-      if (before === NO_PRODUCER) return { suspects: [observer, producingOperation] };
+      if (before === NO_PRODUCER) return { is: 'never supplied', suspects: [observer, producingOperation] };
       if (before < 0) {
         undecidedReason = AMBIGUOUS_WRITER_REASON;
         return undefined;
@@ -87,7 +90,7 @@ export function collectEvidence(
     const kind = kindOf[i]!;
     if (kind === READ) {
       const version = versionByState[from[i]!]!;
-      if (version === NO_PRODUCER) return { suspects: [i] };
+      if (version === NO_PRODUCER) return { is: 'never supplied', suspects: [i] };
       if (version < 0) undecidedReason = AMBIGUOUS_WRITER_REASON;
       else {
         versionOf[i] = version;

@@ -35,10 +35,11 @@ export function violationFromSurroundingProofs<S, I, O>(
   if (version === undefined) return undefined;
   const end = history.return[reject]!;
   if (blocks.lastCall[version]! > end)
-    return { suspects: [blocks.firstToReturn(version), blocks.lastToCall(version), reject] };
+    return { is: 'missed', suspects: [blocks.firstToReturn(version), blocks.lastToCall(version), reject] };
   const next = blocks.nextVersion[version]!;
   if (next === NONE || history.call[versions.producer[next]!]! <= end) return undefined;
   return {
+    is: 'missed',
     suspects: [blocks.firstToReturn(version), versions.producer[next]!, evidence.provenBy[next]!, reject],
   };
 }
@@ -70,7 +71,7 @@ export function violationFromUnchangedState<S, I, O>(
     if (b !== present && !mustComeBefore && call[versions.producer[blocks.root[b]!]!]! <= now)
       return undefined;
   }
-  return { suspects: [blocks.firstToReturn(version), blocks.lastToCall(version), reject] };
+  return { is: 'missed', suspects: [blocks.firstToReturn(version), blocks.lastToCall(version), reject] };
 }
 
 /** Returns the version that a cas expected, if that version certainly existed before the call. */

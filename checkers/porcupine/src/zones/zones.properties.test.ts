@@ -38,7 +38,7 @@ function expectBruteForceAgrees<S, I, O>(
   expect(answer.kind, JSON.stringify(history)).toBe(right);
   if (answer.kind === 'valid') expect(verifyWitness(model, history, answer.witness)).toBeUndefined();
   else {
-    expect(answer.suspects!.length).toBeGreaterThan(0);
+    expect(answer.suspects.length).toBeGreaterThan(0);
     // A violation comes with the prefix that is still linearizable. These models always allow finding it.
     const { explainedCount, isMaximal } = algorithm.progress();
     const returns = history.map((one) => one.return).sort((a, b) => a - b);

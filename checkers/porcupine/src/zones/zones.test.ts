@@ -325,7 +325,7 @@ describe.each([
       const answer = createZonesAlgorithm(model, { operations: history }, new Budget({})).run();
       const actual =
         answer.kind === 'invalid'
-          ? answer.suspects!.toSorted((a, b) => a - b)
+          ? answer.suspects.toSorted((a, b) => a - b)
           : answer.kind === 'undecided'
             ? answer.why
             : 'valid';

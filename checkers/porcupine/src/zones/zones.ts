@@ -7,7 +7,13 @@
  * Time and memory are nearly linear, so the search memory limit is not enforced. Histories that this algorithm cannot
  * decide are left to a search.
  */
-import { LazyLinearization, type Algorithm, type AlgorithmResult, type Progress } from '../algorithm.ts';
+import {
+  LazyLinearization,
+  refutedBy,
+  type Algorithm,
+  type AlgorithmResult,
+  type Progress,
+} from '../algorithm.ts';
 import { OutOfBudget, type Budget } from '../budget.ts';
 import type { PartitionOperations, Model } from '../model.ts';
 import { buildBlocks } from './blocks.ts';
@@ -78,7 +84,9 @@ class ZonesAlgorithm<S, I, O> implements Algorithm {
       if (!pendingEffectsAreUnchanged(this.#model, history, lastReturnTime)) return NO_PROGRESS;
       const isCertain =
         violation !== undefined && pendingEffectsAreUnchanged(this.#model, history, nextReturnTime);
-      const proof = isCertain && { refutation: { suspects: idsOf(history, new Set(violation.suspects)) } };
+      const proof = isCertain && {
+        refutation: refutedBy(violation.is, idsOf(history, new Set(violation.suspects))),
+      };
       return {
         explainedCount: completions,
         isMaximal,
@@ -88,6 +96,7 @@ class ZonesAlgorithm<S, I, O> implements Algorithm {
     };
     return {
       kind: 'invalid',
+      reason: { is: decision.is },
       get suspects() {
         return idsOf(history, new Set(decision.suspects));
       },
