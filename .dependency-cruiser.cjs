@@ -75,6 +75,15 @@ module.exports = {
       from: { path: '^checkers/porcupine/', pathNot: [tests, '/testing/'] },
       to: { pathNot: '^checkers/porcupine/' },
     },
+    {
+      name: 'explainers-only-word',
+      severity: 'error',
+      comment: 'the check finds a violation and its reason',
+      from: { path: '^harness/judge/(explain|story)/', pathNot: testSupport },
+      to: {
+        path: '^checkers/linearizable/(linearizable|later-violations|long/|reasons/(?!reason|versions))',
+      },
+    },
     ...layerRules,
     {
       name: 'tracer-has-one-entry',

@@ -6,6 +6,7 @@ import type {
   FinalConfiguration,
   InFlightOperation,
   Model,
+  SearchReason,
   UnknownReason,
 } from 'porcupine-ts';
 import { withoutTags } from '../../history/notation.ts';
@@ -77,6 +78,7 @@ export type CounterexampleDetails = {
   readonly more: boolean;
   readonly minimal: boolean;
   readonly confirmed: boolean;
+  readonly refutation?: SearchReason;
   readonly reducer?: string;
 };
 
@@ -101,6 +103,19 @@ export type OperationDetails = {
   readonly completed: number | null;
   readonly node: string | null;
 };
+
+/**
+ * Returns the key as operations name it, or undefined if all keys form one object. The checker may treat elements or ids
+ * under one key as separate objects.
+ */
+export function objectKeyOf(
+  { key, counterexample }: KeyDetails,
+  { model, key: store }: LinearizableDetails & { readonly key?: string },
+): string | undefined {
+  if (model === 'multi-register') return store;
+  const last = counterexample?.operations.find(({ invoke }) => invoke === counterexample.blocked);
+  return last?.key === undefined ? key : (last.key ?? '');
+}
 
 export function createUnknownResult(conclusion: Conclusion, summary: string): CheckResult {
   return { checker: 'linearizable', ...conclusion, summary, details: null };

@@ -4,7 +4,7 @@ import type { CheckerName } from '../../checkers/catalogue.ts';
 import { CHANCE } from '../../checkers/conclusion.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { workloads } from '../../workloads/index.ts';
-import { withLinearizableAnomalies } from './explain/anomalies.ts';
+import { withLinearizableAnomalies } from './findings/linearizable-kinds.ts';
 import { matchesAnySignature, signatureOf } from './findings/finding.ts';
 import { decideRun, findingsOf, storedFindings } from './findings.ts';
 import { RunningCheck } from './judge.ts';

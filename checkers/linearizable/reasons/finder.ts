@@ -9,7 +9,12 @@ import { identityKey } from '../../identity.ts';
 import { observedOperationOf, type ObservedOperation } from '../../observed.ts';
 import { firstStopBetween } from '../../run/fault-sentences.ts';
 import { FaultLog, isFaultlineFault } from '../../run/faults.ts';
-import type { CounterexampleDetails, KeyDetails, LinearizableDetails } from '../details.ts';
+import {
+  objectKeyOf,
+  type CounterexampleDetails,
+  type KeyDetails,
+  type LinearizableDetails,
+} from '../details.ts';
 import type { Selection } from '../recorded-operations.ts';
 import { Excerpt } from './excerpt.ts';
 import { argumentFor, familyOf } from './families.ts';
@@ -157,19 +162,6 @@ function operationsCitedBy(claim: Claim): readonly number[] {
 function blockedValueOf({ operations, blocked }: CounterexampleDetails): Json {
   const { f, value, result } = operations.find(({ invoke }) => invoke === blocked)!;
   return f === 'cas' && isList(value) ? value[0]! : result;
-}
-
-/**
- * Returns the key as operations name it, or undefined if all keys form one object. The checker may treat elements or ids
- * under one key as separate objects.
- */
-export function objectKeyOf(
-  { key, counterexample }: KeyDetails,
-  { model, key: store }: LinearizableDetails & { readonly key?: string },
-): string | undefined {
-  if (model === 'multi-register') return store;
-  const last = counterexample?.operations.find(({ invoke }) => invoke === counterexample.blocked);
-  return last?.key === undefined ? key : (last.key ?? '');
 }
 
 /** Parses an initial state as models print it: `null`, `"a"`, `1 left`, `{x:0}`. */

@@ -4,7 +4,6 @@
  * The terms are the standard ones. A stale read returns a value that had certainly been overwritten. A lost write is
  * still missing at the end. A dirty read returns a value that a failed operation wrote.
  */
-import { isList } from '../../../history/json.ts';
 import type { Json } from '../../../history/op.ts';
 import { identityKey, isSameValue } from '../../identity.ts';
 import {
@@ -20,7 +19,14 @@ import { overlappingValues } from './lifetimes.ts';
 import { lossOf } from './lost-write.ts';
 import { impossibleOrigin } from './origin.ts';
 import { argument, type Argument, type Subject } from './reason.ts';
-import { operationsWith, possibleWriters, valueObservedBy, type Access, type Versions } from './versions.ts';
+import {
+  expectedValueOf,
+  operationsWith,
+  possibleWriters,
+  valueObservedBy,
+  type Access,
+  type Versions,
+} from './versions.ts';
 
 /** All pairs of so many recent observations are compared. */
 const MAX_OBSERVATIONS = 60;
@@ -181,8 +187,6 @@ function disagreement(versions: Versions, failing: ObservedOperation): Argument 
   const among = four.map(({ operation }) => operation.op);
   return argument('disagreement', { is: 'two orders', values: four.map(({ value }) => value), among });
 }
-
-export const expectedValueOf = ({ value }: ObservedOperation): Json => (isList(value) ? value[0]! : value);
 
 /** Finds why a compare-and-set cannot have found a value other than the expected one. */
 export function ofMismatch(failing: ObservedOperation, versions: Versions): Argument | undefined {

@@ -41,6 +41,8 @@ export function valueObservedBy({ f, value, result, outcome }: ObservedOperation
   return f === 'cas' && isList(value) ? value[0] : undefined;
 }
 
+export const expectedValueOf = ({ value }: ObservedOperation): Json => (isList(value) ? value[0]! : value);
+
 export function valueWrittenBy({
   f,
   value = null,

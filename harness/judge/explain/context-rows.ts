@@ -2,7 +2,7 @@
  * Describes the operations that a reason cites, but that its counterexample lacks, so that the views can show them as context.
  * A minimal counterexample often omits the update that a reader would look for, and it never has an operation that failed.
  */
-import type { OperationDetails } from '../../../checkers/linearizable/linearizable.ts';
+import type { OperationDetails } from '../../../checkers/linearizable/details.ts';
 import { createModelByName } from '../../../checkers/linearizable/models.ts';
 import { OperationReader } from '../../../checkers/linearizable/operations.ts';
 import { withoutTags } from '../../../history/notation.ts';

@@ -1,7 +1,7 @@
 /** Finds the operations that a violation refers to, whichever check found it. */
 import { violationDetailsOf } from '../../../checkers/details.ts';
 import { indicesInText } from '../../../checkers/named-operations.ts';
-import type { CounterexampleDetails, KeyDetails } from '../../../checkers/linearizable/linearizable.ts';
+import type { CounterexampleDetails, KeyDetails } from '../../../checkers/linearizable/details.ts';
 import { operationsOfProof } from '../../../checkers/proofs.ts';
 import { isGuarantee } from '../../../checkers/sessions/guarantees.ts';
 import type { SessionDetails } from '../../../checkers/sessions/sessions.ts';

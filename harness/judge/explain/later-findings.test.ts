@@ -13,7 +13,7 @@ import { failureTimeOf } from '../../diagnose/recording/proof.ts';
 import { storedFindings } from '../findings.ts';
 import { explanationToShow } from '../findings/shown.ts';
 import { judge } from '../judge.ts';
-import { withLinearizableAnomalies } from './anomalies.ts';
+import { withLinearizableAnomalies } from '../findings/linearizable-kinds.ts';
 import { explainFile } from './index.ts';
 import { withLaterExplanations } from './later-findings.ts';
 

@@ -1,8 +1,11 @@
 /** Gathers the facts of a violation of linearizability: its proof in words, the faults, and what the nodes said about their roles. */
 import { violationDetailsOf } from '../../../checkers/details.ts';
 import { heldEventsOf } from '../../../checkers/linearizable/held-events.ts';
-import type { KeyDetails, LinearizableDetails } from '../../../checkers/linearizable/linearizable.ts';
-import { objectKeyOf } from '../../../checkers/linearizable/reasons/finder.ts';
+import {
+  objectKeyOf,
+  type KeyDetails,
+  type LinearizableDetails,
+} from '../../../checkers/linearizable/details.ts';
 import { FaultLog } from '../../../checkers/run/faults.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { getOwnProperty } from '../../../history/json.ts';

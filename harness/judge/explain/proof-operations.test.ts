@@ -16,7 +16,7 @@ import { createModelByName } from '../../../checkers/linearizable/models.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import type { Json, Op } from '../../../history/op.ts';
 import { temporaryFolder } from '../../../testing/temporary-folder.ts';
-import { withLinearizableAnomalies } from './anomalies.ts';
+import { withLinearizableAnomalies } from '../findings/linearizable-kinds.ts';
 import { explainFile } from './index.ts';
 import { Explainer } from './linearizable.ts';
 import { withReasonsFrom } from './testing/explained.ts';

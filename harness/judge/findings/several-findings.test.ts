@@ -10,7 +10,7 @@ import type { Json, Op } from '../../../history/op.ts';
 import { kv } from '../../../workloads/kv.ts';
 import { failureTimeOf, onsetOf } from '../../diagnose/recording/proof.ts';
 import { proofLines } from '../../views/terminal/verdict.ts';
-import { withLinearizableAnomalies } from '../explain/anomalies.ts';
+import { withLinearizableAnomalies } from './linearizable-kinds.ts';
 import { withLaterExplanations } from '../explain/later-findings.ts';
 import { decideRun, findingsOf, storedFindings } from '../findings.ts';
 import { judge } from '../judge.ts';

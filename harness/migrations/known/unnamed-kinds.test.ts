@@ -5,7 +5,7 @@ import type { Op } from '../../../history/op.ts';
 import { workloadOf } from '../../../workloads/index.ts';
 import { findingsOf } from '../../judge/findings.ts';
 import { matchesAnySignature } from '../../judge/findings/finding.ts';
-import { withLinearizableAnomalies } from '../../judge/explain/anomalies.ts';
+import { withLinearizableAnomalies } from '../../judge/findings/linearizable-kinds.ts';
 
 /** Commas separate operations in sequence, and `&` concurrent ones. */
 function historyOf(script: string): Op[] {

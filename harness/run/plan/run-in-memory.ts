@@ -7,7 +7,7 @@ import type { FoundViolation } from '../../../checkers/linearizable/online.ts';
 import { MemoryHistory } from '../../../history/recorder.ts';
 import type { Op } from '../../../history/op.ts';
 import { isSystemPath } from '../../hosts/system-path.ts';
-import { withLinearizableAnomalies } from '../../judge/explain/anomalies.ts';
+import { withLinearizableAnomalies } from '../../judge/findings/linearizable-kinds.ts';
 import type { TraceListener } from '../../hosts/javascript/sim/draws.ts';
 import { caveatsOfLoggedEvent, caveatsOfPlan } from '../../judge/plan-caveats.ts';
 import { loadPlanWorkload, type Plan } from '../../plan/index.ts';

@@ -5,7 +5,7 @@ import { detailsOf } from '../../../checkers/details.ts';
 import type { SystemInvariants } from '../../../checkers/invariants/invariants.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { REFUSED_CALL_MESSAGE } from '../../../tracer/index.ts';
-import { withLinearizableAnomalies } from '../../judge/explain/anomalies.ts';
+import { withLinearizableAnomalies } from '../../judge/findings/linearizable-kinds.ts';
 import { explainFile } from '../../judge/explain/index.ts';
 import { withLaterExplanations } from '../../judge/explain/later-findings.ts';
 import { storedDecision, storedFindings } from '../../judge/findings.ts';

@@ -16,7 +16,7 @@ export const citedOperationsExplainer: ViolationExplainer = (check, operations) 
   );
   return {
     pattern:
-      (proof === 'stall' || proof === 'counterexample' || proof === 'elements'
+      (proof === 'stall' || proof === 'counterexample' || proof === 'elements' || proof === 'unreadable key'
         ? check.anomalies?.[0]?.kind
         : undefined) ??
       generalPattern ??

@@ -1,7 +1,6 @@
 /** Describes the result of a counterexample's blocked operation, such as `process 1 read 7 from n2 at 0.040 s`. */
 import { describeExchange } from '../../../../checkers/linearizable/etcd/describe.ts';
-import { expectedValueOf } from '../../../../checkers/linearizable/reasons/registers.ts';
-import { valueObservedBy } from '../../../../checkers/linearizable/reasons/versions.ts';
+import { expectedValueOf, valueObservedBy } from '../../../../checkers/linearizable/reasons/versions.ts';
 import type { ObservedOperation } from '../../../../checkers/observed.ts';
 import type { EtcdRequest, EtcdResponse } from '../../../../history/etcd.ts';
 import { isList } from '../../../../history/json.ts';

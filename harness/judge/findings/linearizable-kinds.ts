@@ -7,15 +7,18 @@
 import { violationDetailsOf } from '../../../checkers/details.ts';
 import { firstOfEachKind, type Anomaly } from '../../../checkers/anomalies.ts';
 import { withCaveats, type OwnCaveat } from '../../../checkers/caveats.ts';
-import type { KeyDetails, LinearizableDetails } from '../../../checkers/linearizable/linearizable.ts';
-import { resultSummary } from '../../../checkers/linearizable/details.ts';
-import { objectKeyOf, ReasonFinder } from '../../../checkers/linearizable/reasons/finder.ts';
+import {
+  objectKeyOf,
+  resultSummary,
+  type KeyDetails,
+  type LinearizableDetails,
+} from '../../../checkers/linearizable/details.ts';
+import { violationsOf } from '../../../checkers/linearizable/later-violations.ts';
 import { GENERAL_PATTERN } from '../../../checkers/linearizable/reasons/reason.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { isClientOp, type Op } from '../../../history/op.ts';
 import type { JudgeOptions } from '../judge.ts';
 import { findImpossibleReads, READ_FUNCTIONS } from './impossible-reads.ts';
-import { violationsOf } from './later-violations.ts';
 import { formerPatternOf } from '../../migrations/known/check-kinds.ts';
 
 const UNJUDGED: OwnCaveat = {
@@ -52,19 +55,12 @@ export async function withLinearizableAnomalies<T extends CheckWithDetails>(
 
   const keys = details.keys.filter(({ verdict }) => verdict === 'invalid');
   const objects = new Map(keys.map((key) => [objectKeyOf(key, details), [] as Op[]]));
-  const context: Op[] = [];
+  const events: Op[] = [];
   await read((op) => {
-    if (!isClientOp(op)) return void (op.f !== 'node.status' && context.push(op));
+    if (!isClientOp(op)) return void (op.f !== 'node.status' && events.push(op));
     (objects.get(undefined) ?? objects.get(op.key ?? ''))?.push(op);
   });
   const opsOf = (key: KeyDetails): readonly Op[] => objects.get(objectKeyOf(key, details))!;
-  /** Classifies a violation that follows the first one of its key. The check has no reason for it. */
-  const laterAnomaly = (key: KeyDetails, ops = opsOf(key)): Anomaly => {
-    const finder = new ReasonFinder({ ...details, keys: [key] });
-    for (const op of [...context, ...ops].sort((a, b) => a.index - b.index)) finder.push(op);
-    finder.finish();
-    return anomalyOf(details, key);
-  };
   const impossible = new Map(keys.map(opsOf).map((ops) => [ops, findImpossibleReads(details, ops)]));
   const { model } = options.workload;
   const deadline = performance.now() + options.timeout;
@@ -79,19 +75,18 @@ export async function withLinearizableAnomalies<T extends CheckWithDetails>(
     const { indexes } = impossible.get(opsOf(key))!;
     if (options.goesOn !== true && !indexes.has(key.counterexample?.blocked ?? -1)) continue;
 
-    const possibleOps = opsOf(key).filter(({ index }) => !indexes.has(index));
-    for await (const { found, nearOps, prove } of violationsOf(possibleOps, model!, deadline)) {
+    const violated = { details, ops: opsOf(key), skipped: indexes, events };
+    for await (const { found, withReason, prove } of violationsOf(violated, model!, deadline)) {
       isComplete &&= found.counterexample !== undefined;
       // A compare-and-set may only have met the impossible value, which would be the same bug again.
       if (found.counterexample !== undefined && (indexes.size === 0 || failsAtRead(found))) {
         // Stale reads can be many, and the nearby operations are enough to recognize one.
-        const isUsual = hasStaleRead(all) && isStaleness(laterAnomaly(found, nearOps), found);
-        const anomaly = isUsual ? undefined : laterAnomaly(found);
+        const isUsual = hasStaleRead(all) && isStaleness(anomalyOf(details, withReason('near')), found);
+        const anomaly = isUsual ? undefined : anomalyOf(details, withReason('whole'));
         if (anomaly !== undefined && !(hasStaleRead(all) && isStaleness(anomaly, found))) {
           const proof = all.some(({ kind }) => kind === anomaly.kind) ? undefined : await prove();
-          const isProven = proof?.counterexample?.blocked === found.counterexample.blocked;
-          if (isProven) rechecked.push(proof);
-          all.push(isProven ? laterAnomaly(proof) : anomaly);
+          if (proof) rechecked.push(proof);
+          all.push(proof ? anomalyOf(details, proof) : anomaly);
         }
       }
       if (options.goesOn !== true) break;

@@ -3,7 +3,7 @@ import type { Anomaly } from '../../../checkers/anomalies.ts';
 import type { LinearizableDetails } from '../../../checkers/linearizable/linearizable.ts';
 import { isList } from '../../../history/json.ts';
 import type { Json, Op } from '../../../history/op.ts';
-import { displayValue } from './value.ts';
+import { displayValue } from '../explain/value.ts';
 
 const SUPPORTED_MODELS = ['register', 'cas-register', 'kv', 'string-append'];
 export const READ_FUNCTIONS = ['get', 'read'];

@@ -3,12 +3,14 @@
  * checked again. Setting a result aside cannot create a violation.
  */
 import type { Model } from 'porcupine-ts';
-import { detailsOf } from '../../../checkers/details.ts';
-import { LinearizabilityChecker, type KeyDetails } from '../../../checkers/linearizable/linearizable.ts';
-import { isPlainRead } from '../../../checkers/run/reads.ts';
-import { isList } from '../../../history/json.ts';
-import type { Op } from '../../../history/op.ts';
-import { isUserModel } from '../../../checkers/user-model/user-model.ts';
+import { detailsOf } from '../details.ts';
+import { isPlainRead } from '../run/reads.ts';
+import { isList } from '../../history/json.ts';
+import type { Op } from '../../history/op.ts';
+import { isUserModel } from '../user-model/user-model.ts';
+import type { KeyDetails, LinearizableDetails } from './details.ts';
+import { LinearizabilityChecker } from './linearizable.ts';
+import { ReasonFinder } from './reasons/finder.ts';
 
 /** The function that replaces the whole state, by model. */
 const OVERWRITES = new Map([
@@ -27,10 +29,20 @@ async function checkKeys(ops: readonly Op[], model: Model, timeout: number): Pro
 export interface LaterViolation {
   /** It lacks a counterexample if the search cannot go on. Otherwise that is one of a part of the key. */
   readonly found: KeyDetails;
-  /** That part, the writers of the failing result, and the last ops of the key. */
-  readonly nearOps: readonly Op[];
-  /** Returns the violation with a counterexample of the whole key, which takes time in proportion to its length. */
+  /** Returns `found` with the reason that the whole key gives, or only that part, the writers of the failing result and the key's last ops. */
+  withReason(scope: 'whole' | 'near'): KeyDetails;
+  /** Returns it with a counterexample of the whole key, which takes time in proportion to its length. */
   prove(): Promise<KeyDetails | undefined>;
+}
+
+export interface ViolatedKey {
+  readonly details: LinearizableDetails;
+  /** In order. */
+  readonly ops: readonly Op[];
+  /** The indexes of those that are not to be checked. */
+  readonly skipped: ReadonlySet<number>;
+  /** The ops of the history that are neither a client's nor a status. */
+  readonly events: readonly Op[];
 }
 
 /** By index, the ops that replace others. Undefined removes an op. */
@@ -38,12 +50,12 @@ type Edits = Map<number, Op | undefined>;
 
 const LAST_OPS = 16;
 
-/** `ops` are those of one key, in order. */
 export async function* violationsOf(
-  ops: readonly Op[],
+  { details, ops: allOps, skipped, events }: ViolatedKey,
   model: Model,
   deadline: number,
 ): AsyncGenerator<LaterViolation> {
+  const ops = allOps.filter(({ index }) => !skipped.has(index));
   const overwrite = isUserModel(model) ? undefined : OVERWRITES.get(model.name);
   const edits: Edits = new Map();
   const check = async (part: readonly Op[]): Promise<KeyDetails | undefined> => {
@@ -53,6 +65,12 @@ export async function* violationsOf(
       ({ index, type }) => type === 'invoke' && edits.has(index) && !edits.get(index),
     );
     return found && { ...found, setAside: setAside.map(({ index }) => index) };
+  };
+  const addReason = (key: KeyDetails, from: Iterable<Op>): KeyDetails => {
+    const finder = new ReasonFinder({ ...details, keys: [key] });
+    for (const op of [...events, ...from].sort((a, b) => a.index - b.index)) finder.push(op);
+    finder.finish();
+    return key;
   };
   const writers = writersByValue(ops);
 
@@ -65,7 +83,17 @@ export async function* violationsOf(
         ...(writers.get(JSON.stringify(failing?.result)) ?? []),
         ...ops.slice(-LAST_OPS),
       ];
-      const violation = { found, nearOps: [...new Set(near)], prove: () => check(ops) };
+      const key = found;
+      const violation: LaterViolation = {
+        found,
+        withReason: (scope) => addReason(key, scope === 'near' ? new Set(near) : allOps),
+        async prove() {
+          const proof = await check(ops);
+          return proof?.counterexample?.blocked === counterexample?.blocked
+            ? proof && addReason(proof, allOps)
+            : undefined;
+        },
+      };
       yield violation;
       if (failing === undefined) return;
 
