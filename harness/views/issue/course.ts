@@ -54,9 +54,11 @@ export function courseOf(history: string, cited: readonly number[]): Course {
   const earlier = all
     .filter(({ invocation }) => invocation.index <= lastStart || invocation.time < end)
     .filter(({ invocation }) => invocation.time <= end);
-  const operations =
-    earlier.length <= (proof.length > 0 ? MAX_OPERATIONS : SAMPLE_SIZE) ? earlier : fewer(earlier, proof);
   const faults = log.faults.filter((fault) => wasActive(fault) && fault.from <= end);
+  const operations =
+    earlier.length <= (proof.length > 0 ? MAX_OPERATIONS : SAMPLE_SIZE)
+      ? earlier
+      : fewer(earlier, proof, faults);
   return { operations, proof, omitted: earlier.length - operations.length, faults, end };
 }
 
@@ -69,8 +71,15 @@ export function overlap(a: Operation, b: Operation): boolean {
 export const isInterleaved = (proof: readonly Operation[]): boolean =>
   proof.some((one) => one.invocation.f === 'txn' && proof.some((other) => overlap(one, other)));
 
-/** Keeps the proof, and the last writes to its keys. Beside interleaved transactions, others would only compete for locks. */
-function fewer(operations: readonly Operation[], proof: readonly Operation[]): readonly Operation[] {
+/**
+ * Keeps the proof, and the last writes to its keys: those before the failure, and those before a fault, which it may have undone.
+ * Beside interleaved transactions, others would only compete for locks.
+ */
+function fewer(
+  operations: readonly Operation[],
+  proof: readonly Operation[],
+  faults: readonly Fault[],
+): readonly Operation[] {
   const stride = Math.ceil(operations.length / SAMPLE_SIZE);
   if (proof.length === 0) return operations.filter((_, at) => (operations.length - 1 - at) % stride === 0);
 
@@ -83,7 +92,13 @@ function fewer(operations: readonly Operation[], proof: readonly Operation[]): r
   );
   const rivals = isInterleaved(proof) ? proof : [];
   const apart = writes.filter((write) => !rivals.some((one) => overlap(one, write)));
-  const kept = new Set([...proof, ...apart.slice(-SAMPLE_SIZE)]);
+  const beforeFaults = faults
+    .slice(-SAMPLE_SIZE)
+    .flatMap(
+      ({ from }) =>
+        apart.findLast(({ completion }) => completion?.type === 'ok' && completion.time < from) ?? [],
+    );
+  const kept = new Set([...proof, ...beforeFaults, ...apart.slice(-SAMPLE_SIZE)]);
   return operations.filter((operation) => kept.has(operation));
 }
 

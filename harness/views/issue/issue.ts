@@ -76,6 +76,7 @@ export async function issueText(original: RunFolder): Promise<string> {
   const causeLines = cause
     ? createAnswerLines(cause.finding)(cause)
         .slice(3)
+        .map((line) => line.replace(/ +\([^()]*--budget[^()]*\)$/, ''))
         .filter((line) => !/--budget|why\.json/.test(line))
     : [];
 
@@ -172,6 +173,9 @@ const EXPECTATIONS = new Map([
   ['recovery', 'Once all faults have ended, the system answers reads and writes again.'],
   ['availability', 'A majority of healthy servers that reach each other goes on accepting writes.'],
   ['races', 'Two requests that are sent together end as they would if one of them came first.'],
+  ['unreadable', 'Data whose write the server has acknowledged can be read once all faults have ended.'],
+  ['stall', 'The program does not hang.'],
+  ['assertions', "The program's own assertions hold."],
   ['durability', 'A write that the server has acknowledged is never lost.'],
   [
     'linearizable',
@@ -289,7 +293,7 @@ function instructionsFor({ startsServers, neededFiles, variables, manualSteps, l
       names.map((name) => `\`${name}\``),
       names.length,
     );
-  const tools = ['ip', 'curl', 'jq', 'nft', 'mysql', 'psql', 'mkfs.ext4'].filter((tool) =>
+  const tools = ['ip', 'ss', 'curl', 'jq', 'nft', 'mysql', 'psql', 'mkfs.ext4'].filter((tool) =>
     lines.some((line) => new RegExp(`(^|[ (])${tool} `).test(line)),
   );
   return prose(
@@ -335,6 +339,9 @@ function frequencyOf(run: RunFolder, original: RunFolder, plan: Plan): string {
     isRealTime
       ? `It was found in real time, in ${trials}.`
       : `It was found in ${trials} with a simulated clock and network.`,
+    ...(isRealTime && selectTrialRunner(plan).isDeterministic
+      ? ['The times and logs here are from a repetition with a simulated clock and network.']
+      : []),
     confirmation
       ? `In real time, the test then repeated the whole run, and the failure occurred in ${confirmation.shown} of ${plural(confirmation.runs, 'run')}.`
       : isRealTime

@@ -150,7 +150,7 @@ export class Requests {
       ? `env ${isMysql ? 'MYSQL_PWD' : 'PGPASSWORD'}=${templates.credential('password', password)} `
       : '';
     const client = isMysql
-      ? `mysql --no-defaults --protocol=tcp ${echoes ? '-fnv' : '-N'} -h ${host} -P ${port} -u ${name} ${schema}`
+      ? `mysql --no-defaults --protocol=tcp ${echoes ? '-fnvv' : '-N'} -h ${host} -P ${port} -u ${name} ${schema}`
       : `psql ${echoes ? '-Xe' : '-XAt'} -h ${host} -p ${port} -U ${name} ${schema}`;
     return `${prefix}${login}${client}`;
   }

@@ -180,7 +180,13 @@ export class ScriptWriter {
     const probe = [ready, status && { ...status, match: undefined }].find(
       (one) => (one?.http ?? one?.command ?? one?.port) !== undefined,
     );
-    const port = client?.http ?? (isProgram(system) ? system.program.ports?.[0] : undefined);
+    const { ports = [], kinds } = isProgram(system) ? system.program : {};
+    const port = client?.http ?? ports[0];
+    // The ports of a program do not say which kind has which.
+    const isListening = (known: number): string =>
+      kinds && client?.http === undefined
+        ? `on ${node} ss -Hltn | grep -q .`
+        : this.#requests.portCheck(node, known);
     return [
       ...(ready?.log === undefined
         ? []
@@ -189,7 +195,7 @@ export class ScriptWriter {
         ? this.#orByHand(`wait until ${node} is ready`, () =>
             this.#requests.step(probe, node, node, true).map((line) => `${line} >/dev/null 2>&1`),
           )
-        : [port === undefined ? 'sleep 5' : retried(this.#requests.portCheck(node, port))]),
+        : [port === undefined ? 'sleep 5' : retried(isListening(port))]),
       ...[started].flat().flatMap((step) => this.#planStep(step, node, true)),
     ];
   }
