@@ -87,8 +87,8 @@ interface RecoveryOptions {
   readonly isViolationExpected?: boolean;
   /** The run's check for unreadable data. A system that answers with an error for lost data is not stuck. */
   readonly unreadableKeysChecker?: Pick<UnreadableKeysChecker, 'keys'>;
-  /** Names the functions in which the nodes of a stuck system wait. */
-  readonly stuckIn?: (() => string | undefined) | undefined;
+  /** Names the functions in which the nodes of a stuck system wait. A second name is an alias. */
+  readonly stuckIn?: (() => readonly (string | undefined)[]) | undefined;
 }
 
 export class RecoveryChecker implements Checker {
@@ -277,9 +277,7 @@ export class RecoveryChecker implements Checker {
       const summary = `writes stuck: ${readsText}no write succeeded ${limit}; ${writeFailure}`;
       return {
         ...result(INVALID, summary),
-        anomalies: [
-          { kind: kindWithFunction('writes stuck', this.#stuckIn?.()), summary, stopsService: true },
-        ],
+        anomalies: [{ ...this.#stuckKind('writes stuck'), summary, stopsService: true }],
       };
     }
     const onlyWrites = this.#finalChecks.hasStateRules === true && this.#finalWrite !== undefined;
@@ -311,7 +309,7 @@ export class RecoveryChecker implements Checker {
         ...result(INVALID, summary),
         anomalies: [
           {
-            kind: kindWithFunction('stuck', this.#stuckIn?.()),
+            ...this.#stuckKind('stuck'),
             summary: summary + cause,
             stopsService: true,
           },
@@ -379,6 +377,14 @@ export class RecoveryChecker implements Checker {
     const error = errors?.mostCommon()?.error;
     const since = error === undefined ? '' : `, and its most common error since is: ${error}`;
     return `; ${op.node} accepted the last one at ${formatNsAsSeconds(op.time)}${since}`;
+  }
+
+  #stuckKind(kind: string): { readonly kind: string; readonly alias?: string } {
+    const [name, other = name] = this.#stuckIn?.() ?? [];
+    return {
+      kind: kindWithFunction(kind, name),
+      ...(other !== name && { alias: kindWithFunction(kind, other) }),
+    };
   }
 
   /** Describes the last attempt of a final write that never succeeded. */

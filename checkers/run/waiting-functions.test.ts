@@ -27,6 +27,16 @@ test('functions that are not shown still tell two stalls apart', () => {
   expect(namesOf(['a', 'b', 'c', 'd', 'e'])).not.toBe(namesOf(['a', 'b', 'c', 'd', 'f']));
 });
 
+test('the many background tasks of a server do not count, unless they wait for locks', () => {
+  const tasks = Array.from({ length: 50 }, (_, at) => `task${at}`);
+  expect([namesOf(tasks), namesOf(['heal', ...tasks.slice(1)])]).toEqual([
+    'many-functions',
+    'many-functions',
+  ]);
+  expect(namesOf([...tasks, '!flush'])).toBe('flush');
+  expect(namesOf(tasks.map((name) => `!${name}`))).toMatch(/others@/);
+});
+
 function namesOf(threads: readonly string[]): string | undefined {
   return waitingFunctions(
     threads.map((text) => ({

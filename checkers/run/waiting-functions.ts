@@ -3,6 +3,7 @@
  *
  * Each thread gives its innermost function that belongs to the program and is more than a wrapper of a lock or a wait. If
  * some threads wait for a lock, only they count: the others are idle or wait for them, in places that vary between seeds.
+ * If none does, a large server has dozens of background tasks, whose places vary too, and which hide the one that is stuck.
  */
 import { crc32 } from 'node:zlib';
 import { SHARED_FRAME, stableName } from './crashes/crashing-function.ts';
@@ -19,9 +20,13 @@ const WRAPPER =
 const LIBRARY =
   /^<?(?:testing|tokio|mio|parking_lot\w*|crossbeam\w*|boost|absl)::|^test::(?:run_test|test_main|console|__rust)/;
 const MAX_SHOWN = 4;
+const MAX_WITHOUT_LOCK = 16;
 
 /** Returns undefined if no function has a name. */
-export function waitingFunctions(threads: readonly WaitingThread[]): string | undefined {
+export function waitingFunctions(
+  threads: readonly WaitingThread[],
+  maxWithoutLock = MAX_WITHOUT_LOCK,
+): string | undefined {
   const named = threads.flatMap(({ functions, awaitsLock }) => {
     const own = functions.filter((name) => !SHARED_FRAME.test(name) && !LIBRARY.test(name)).map(stableName);
     const first = own.findIndex((name) => !WRAPPER.test(name));
@@ -30,7 +35,8 @@ export function waitingFunctions(threads: readonly WaitingThread[]): string | un
     return name === undefined ? [] : [{ name, awaitsLock }];
   });
   const blocked = named.filter(({ awaitsLock }) => awaitsLock);
-  return listOf((blocked.length > 0 ? blocked : named).map(({ name }) => name));
+  const names = (blocked.length > 0 ? blocked : named).map(({ name }) => name);
+  return blocked.length === 0 && new Set(names).size > maxWithoutLock ? 'many-functions' : listOf(names);
 }
 
 /** Tells the stalls of two scripts apart, if their functions have no names. */
@@ -59,6 +65,8 @@ export function deadlockedGoFunctions(error: string, following: readonly string[
         functions: [...stack.matchAll(/^(?:[\w.~-]+\/)*(\S+)\([^()]*\)$/gm)].map(([, name]) => name!),
         awaitsLock: /^sync\.\(\*(?:RW)?Mutex\)\.R?Lock\(/m.test(stack),
       })),
+    // No task of such a program runs on a timer.
+    Infinity,
   );
 }
 
@@ -76,5 +84,6 @@ export function deadlockedRubyMethods(error: string, following: readonly string[
       );
       return { functions: own.map(([, , name]) => name!), awaitsLock: false };
     }),
+    Infinity,
   );
 }

@@ -115,7 +115,7 @@ export function checkersFor(
 function finalPhaseCheckers(
   isViolationExpected: boolean,
   finalChecks: FinalChecks | undefined,
-  stuckIn?: () => string | undefined,
+  stuckIn?: () => readonly (string | undefined)[],
 ): {
   recovery: RecoveryChecker;
   unreadable: UnreadableKeysChecker;

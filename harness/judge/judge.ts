@@ -16,6 +16,7 @@ import { LONG_HISTORY_BYTES } from '../../history/long.ts';
 import type { FormatName, TornLine } from '../../history/reader.ts';
 import { readTranslatedOps, type TranslatedReadOptions } from './interpret/operations/read-translated.ts';
 import { waitingFunctions } from '../../checkers/run/waiting-functions.ts';
+import { formerWaitingFunctions } from '../migrations/known/check-kinds.ts';
 
 import type { Op } from '../../history/op.ts';
 import { withAbsentReadsJudged } from './absent-reads.ts';
@@ -39,7 +40,10 @@ async function judgeAsRecorded(file: string, judgeOptions: JudgeOptions): Promis
     logs: () => readRunLogs(file),
     callErrorsOf: (node: string) => readCallErrors(file, node),
     tracedCrashes: () => readTracedCrashes(dirname(file)),
-    stuckIn: () => waitingFunctions(readWaitingThreads(dirname(file)) ?? []),
+    stuckIn() {
+      const threads = readWaitingThreads(dirname(file)) ?? [];
+      return [waitingFunctions(threads), formerWaitingFunctions(threads)];
+    },
     sdkOutputs: () => readSdkOutputs(file),
     ...judgeOptions,
   };

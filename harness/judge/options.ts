@@ -66,7 +66,7 @@ export interface JudgeOptions {
   /** Returns the stack of each node process that a signal crashed. Only runs on `lockstep` record these. */
   readonly tracedCrashes?: NodesOptions['tracedCrashes'];
   /** Names the functions in which the nodes of a stuck system wait. Only runs on `lockstep` record these. */
-  readonly stuckIn?: () => string | undefined;
+  readonly stuckIn?: () => readonly (string | undefined)[];
   /** Set if the host refused a system call and a program failed because of that. Its crash report is then no finding. */
   readonly wasCallRefused?: boolean;
   /** Returns the files in which the program reported its own assertions. */

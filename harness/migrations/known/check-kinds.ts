@@ -2,6 +2,7 @@
 import type { Anomaly } from '../../../checkers/anomalies.ts';
 import { traitsOfCheck } from '../../../checkers/catalogue.ts';
 import { innermostFunction } from '../../../checkers/run/crashes/crashing-function.ts';
+import { waitingFunctions } from '../../../checkers/run/waiting-functions.ts';
 import { deriveFindingKind } from '../../judge/findings/finding.ts';
 
 interface Check {
@@ -25,6 +26,10 @@ const LATER_REASONS = [
 
 export const formerPatternOf = (reason = ''): string | undefined =>
   LATER_REASONS.includes(reason) ? 'no order explains it' : undefined;
+
+/** Up to 0.8.0, the signature of a stall had a hash of all waiting functions, however many they were. */
+export const formerWaitingFunctions = (threads: Parameters<typeof waitingFunctions>[0]): string | undefined =>
+  waitingFunctions(threads, Infinity);
 
 /** Returns the former kinds that other defects had too. */
 export function formerWideKinds({ checker, summary }: Check, kind: string): readonly string[] {

@@ -14,8 +14,10 @@ import { outputLines, readTestResults, type TestResults } from '../runners/read-
 import { removedVariableNotes } from '../runners/variables.ts';
 import { readAssertions, type SeedAssertions } from './assertion-findings.ts';
 import type { SeedFinding, SeedRun } from './engine.ts';
-import { kindWithoutFunction } from '../../../checkers/run/crashes/crashing-function.ts';
+import { kindWithFunction, kindWithoutFunction } from '../../../checkers/run/crashes/crashing-function.ts';
 import { waitingFunctions, waitingScripts } from '../../../checkers/run/waiting-functions.ts';
+import { signatureOf } from '../../judge/findings/finding.ts';
+import { formerWaitingFunctions } from '../../migrations/known/check-kinds.ts';
 import {
   gapOf,
   hasHiddenFailure,
@@ -147,9 +149,11 @@ function stallFinding(
   if (end.kind !== 'timeout' && end.kind !== 'deadlock') return undefined;
   const kind = end.kind === 'timeout' ? 'timeout' : `deadlock in ${deadlockedCalls(end.reason)}`;
   const threads = readWaitingThreads(folder);
+  const [name, former] = threads ? [waitingFunctions(threads), formerWaitingFunctions(threads)] : [];
+  const alias = signatureOf({ checker: 'stall', kind: kindWithFunction(kind, former) });
   return withFunction(
-    { checker: 'stall', kind, summary: reason },
-    threads && (waitingFunctions(threads) ?? test ?? waitingScripts(threads)),
+    { checker: 'stall', kind, summary: reason, ...(former !== name && { aliases: [alias] }) },
+    threads && (name ?? test ?? waitingScripts(threads)),
   );
 }
 
