@@ -123,6 +123,7 @@ test('an invalid linearizability result has the key and a minimal counterexample
     more: false,
     minimal: true,
     confirmed: true,
+    refutation: 'cycle',
     reducer: 'minimal',
     reason: expect.objectContaining({
       pattern: 'stale read',
