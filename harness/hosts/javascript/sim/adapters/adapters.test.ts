@@ -217,7 +217,14 @@ describe('node:sqlite', () => {
     env['TMPDIR'] = join(folder, 'tmp');
 
     expect(
-      await faultline('explore', 'plan.yaml', '--seeds=40', '--jobs=2', '--set=explore.faults=[delay]'),
+      await faultline(
+        'explore',
+        'plan.yaml',
+        '--seed=1',
+        '--seeds=40',
+        '--jobs=2',
+        '--set=explore.faults=[pause]',
+      ),
     ).toEqual(PASSED);
     expect(readdirSync(env['TMPDIR']).filter((name) => name.includes('sqlite'))).toEqual([]);
   });
