@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { temporaryFolder } from '../../../testing/temporary-folder.ts';
-import { courseOf } from './course.ts';
+import { courseOf, unprovenLastWrite } from './course.ts';
 
 const folder = temporaryFolder('issue-course');
 
@@ -33,4 +33,21 @@ test('of a long run, the steps keep the last write before a fault, which it may 
     39,
     null,
   ]);
+});
+
+test('a read should have found the last write before it, also if the proof cites an earlier one', () => {
+  const exchange = (f: string, key: string, value: string | null, end = 'ok') =>
+    ['invoke', end].map((type) => ({ process: 0, type, f, key, value }));
+  const ops = [
+    ...exchange('put', 'k', 'first'),
+    ...exchange('put', 'k', 'last'),
+    ...exchange('put', 'k', 'refused', 'fail'),
+    ...exchange('put', 'other', 'elsewhere'),
+    ...exchange('get', 'k', null),
+  ];
+  const file = join(folder, 'writes.jsonl');
+  writeFileSync(file, ops.map((op, index) => `${JSON.stringify({ index, time: index, ...op })}\n`).join(''));
+
+  expect(unprovenLastWrite(courseOf(file, [8, 0]))?.value).toBe('last');
+  expect(unprovenLastWrite(courseOf(file, [8, 2]))).toBeUndefined();
 });

@@ -30,6 +30,17 @@ export interface Course {
 export const nodeOf = ({ invocation, completion }: Operation): string | undefined =>
   completion?.node ?? invocation.node;
 
+/** Returns the write that last set the failing operation's key before it began, if the proof does without that write. */
+export function unprovenLastWrite({ operations, proof }: Course): Op | undefined {
+  const failing = proof[0]!.invocation;
+  const last = operations
+    .filter(({ invocation }) => invocation.key === failing.key && !isRead(invocation as Invocation))
+    .findLast(({ completion }) => completion?.type === 'ok' && completion.index < failing.index);
+  return last !== undefined && !proof.includes(last) && ['put', 'write'].includes(last.invocation.f)
+    ? last.invocation
+    : undefined;
+}
+
 /** `cited` has the indexes of the proof's ops, the failing one first. */
 export function courseOf(history: string, cited: readonly number[]): Course {
   const all: Operation[] = [];

@@ -7,6 +7,7 @@ import { entryOfCheck } from '../../../checkers/catalogue.ts';
 import { violationDetailsOf } from '../../../checkers/details.ts';
 import { displayedStartTime } from '../../../checkers/run/faults.ts';
 import { formatNsAsSeconds } from '../../../checkers/wording.ts';
+import { formatValue } from '../../../history/notation.ts';
 import { joinWithAnd } from '../../../history/wording.ts';
 import { SetupError } from '../../../platform/node/setup-error.ts';
 import { formatPath } from '../../../platform/text/paths.ts';
@@ -36,7 +37,7 @@ import type { RunVerdict } from '../../store/verdict.ts';
 import { readWhy } from '../../store/why.ts';
 import { verdictOf } from '../report/run-report.ts';
 import { createAnswerLines } from '../terminal/why-lines.ts';
-import { courseOf, type Course } from './course.ts';
+import { courseOf, unprovenLastWrite, type Course } from './course.ts';
 import { bullets, codeBlock, prose, section } from './markdown.ts';
 import { operatorScriptsOf, scriptParagraphs } from './operator-scripts.ts';
 import { describeFault, describeOperation, RACE_FILE, ScriptWriter, type Script } from './script.ts';
@@ -183,7 +184,8 @@ const EXPECTATIONS = new Map([
   ],
 ]);
 
-function expectationOf(checker: string, checks: RunVerdict['checks'], { proof, operations }: Course): string {
+function expectationOf(checker: string, checks: RunVerdict['checks'], course: Course): string {
+  const { proof, operations } = course;
   const [failing] = proof;
   const rule = entryOfCheck(checker)?.summary.split(';', 1)[0] ?? `the check ${checker} finds nothing`;
   const { level } = violationDetailsOf(checks, 'transactions') ?? {};
@@ -196,7 +198,9 @@ function expectationOf(checker: string, checks: RunVerdict['checks'], { proof, o
     key!.counterexample!.more || operations.length > proof.length
       ? ', unless another write had changed it'
       : '';
-  return `${general} Op ${failing.invocation.index} should have found the value ${states.join(' or ')}${more}. An error would have been correct too.`;
+  const last = unprovenLastWrite(course);
+  const value = last ? `${formatValue(last.value ?? null)} of op ${last.index}` : states.join(' or ');
+  return `${general} Op ${failing.invocation.index} should have found the value ${value}${more}. An error would have been correct too.`;
 }
 
 function resultParagraphs({ proof }: Course, summary: string): readonly string[] {
@@ -293,7 +297,7 @@ function instructionsFor({ startsServers, neededFiles, variables, manualSteps, l
       names.map((name) => `\`${name}\``),
       names.length,
     );
-  const tools = ['ip', 'ss', 'curl', 'jq', 'nft', 'mysql', 'psql', 'mkfs.ext4'].filter((tool) =>
+  const tools = ['ip', 'ss', 'curl', 'jq', 'nft', 'mysql', 'psql', 'setpriv', 'mkfs.ext4'].filter((tool) =>
     lines.some((line) => new RegExp(`(^|[ (])${tool} `).test(line)),
   );
   return prose(
@@ -302,6 +306,7 @@ function instructionsFor({ startsServers, neededFiles, variables, manualSteps, l
         ? 'Save this as `reproduce.sh`, and run `bash reproduce.sh` as root on Linux, with the server on the PATH.'
         : 'Save this as `reproduce.sh`, and run it with Bash.',
       tools.length > 0 && `It also needs ${code(tools)}.`,
+      tools.includes('mkfs.ext4') && 'It mounts a loop device for each disk.',
       neededFiles.length > 0 && `Run it in the project's folder, which has ${code(neededFiles)}.`,
       variables.length > 0 &&
         `Credentials are left out: it takes ${code(variables)} from the environment${startsServers ? ', and makes up the passwords that are not set' : ''}.`,
