@@ -18,6 +18,7 @@ import type {
   SystemTraits,
 } from './contract.ts';
 import type { HttpRequest, HttpResponse } from './programs/kit/http-messages.ts';
+import type { Transcript } from './programs/kit/transcript.ts';
 
 export interface Command {
   /** Files to write into the node's directory first. */
@@ -345,6 +346,8 @@ export interface ProgramSystem extends SystemTraits {
     /** Whether the client sends `system.login.token`. */
     readonly takesToken?: boolean;
   };
+  /** Set by built-in systems, for the steps of a bug report. */
+  readonly transcript?: Transcript<ProgramEnv>;
   /** `env` is always a `ProgramEnv`, so an implementation may declare that type. */
   createClient(env: ClientEnv, config: SystemConfig): Client;
 }

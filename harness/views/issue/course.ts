@@ -14,6 +14,8 @@ const SAMPLE_SIZE = 8;
 export interface Operation {
   readonly invocation: Op;
   completion?: Op;
+  /** Whether it belongs to the final reads. */
+  readonly isFinal?: boolean;
 }
 
 export interface Course {
@@ -47,12 +49,14 @@ export function courseOf(history: string, cited: readonly number[]): Course {
   const open = new Map<Op['process'], Operation>();
   const log = new FaultLog();
   let lastTime = 0;
+  let isFinal = false;
   let citedTime: number | undefined;
   for (const op of readHistory(history)) {
     lastTime = op.time;
     if (cited.includes(op.index)) citedTime = op.time;
+    isFinal ||= op.process === 'runner' && op.f === 'final-reads';
     if (!isClientOp(op)) log.push(op);
-    else if (op.type === 'invoke') open.set(op.process, all[all.push({ invocation: op }) - 1]!);
+    else if (op.type === 'invoke') open.set(op.process, all[all.push({ invocation: op, isFinal }) - 1]!);
     else if (open.has(op.process)) open.get(op.process)!.completion = op;
   }
 

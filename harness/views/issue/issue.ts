@@ -297,9 +297,18 @@ function instructionsFor({ startsServers, neededFiles, variables, manualSteps, l
       names.map((name) => `\`${name}\``),
       names.length,
     );
-  const tools = ['ip', 'ss', 'curl', 'jq', 'nft', 'mysql', 'psql', 'setpriv', 'mkfs.ext4'].filter((tool) =>
-    lines.some((line) => new RegExp(`(^|[ (])${tool} `).test(line)),
-  );
+  const tools = [
+    'ip',
+    'ss',
+    'curl',
+    'jq',
+    'nft',
+    'mysql',
+    'psql',
+    'redis-cli',
+    'setpriv',
+    'mkfs.ext4',
+  ].filter((tool) => lines.some((line) => new RegExp(`(^|[ (])${tool} `).test(line)));
   return prose(
     [
       startsServers

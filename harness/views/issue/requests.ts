@@ -1,10 +1,14 @@
-/** The commands that send the requests of a plan: curl for HTTP, and the database's own client for SQL. */
+/** The commands that send the requests of a plan: curl for HTTP, and the database's own client for SQL and Redis. */
+import type { Call, PreparationStep } from '../../../systems/programs/kit/transcript.ts';
 import { Database } from '../../../systems/programs/sql/database.ts';
 import type { Connection } from '../../../systems/programs/sql/dialect.ts';
 import { DatabaseSetup } from '../../../systems/programs/sql/set-up.ts';
 import { isSqlSystem } from '../../../systems/programs/sql/system.ts';
 import type { Invocation, SystemTraits } from '../../../systems/contract.ts';
+import type { ProgramSystem } from '../../../systems/program.ts';
 import type { Plan } from '../../plan/index.ts';
+import { planTopology } from '../../plan/node-names.ts';
+import { portResolver } from '../../plan/system/client-ports.ts';
 import { placeholdersOf } from '../../plan/system/clients/http-client.ts';
 import { fieldsOfKind, type NodeFields } from '../../plan/system/extended-node.ts';
 import { httpRequestsByOperation } from '../../plan/system/fields/fields.ts';
@@ -15,6 +19,8 @@ import type { TemplateVars } from '../../plan/system/template-vars.ts';
 import { curlArguments } from '../../run/plan/races/curl-arguments.ts';
 import { takeCommand } from '../../run/plan/races/shell-selectors.ts';
 import { quote, UnsupportedInScript, type ShellTemplates } from '../../run/plan/races/shell-templates.ts';
+import { builtInWorkloadOf } from './built-in-client.ts';
+import { callLines, CURL } from './calls.ts';
 import type { Cluster } from './cluster.ts';
 import type { Operation } from './course.ts';
 
@@ -57,7 +63,9 @@ export class Requests {
 
   /** A failed comparison ends the operation, as it did in the run. Of several pages, the first is read. */
   operation({ invocation, completion }: Operation, node: string): readonly string[] {
-    const steps = httpRequestsByOperation(this.#fields?.client ?? {}).get(invocation.f);
+    const sent =
+      builtInWorkloadOf(this.#plan)?.toClient(invocation as Invocation) ?? (invocation as Invocation);
+    const steps = httpRequestsByOperation(this.#fields?.client ?? {}).get(sent.f);
     if (steps === undefined || steps.some(({ to }) => to !== undefined)) throw new UnsupportedInScript();
 
     const comparison =
@@ -65,7 +73,7 @@ export class Requests {
     const known = {
       next: '',
       requestId: `id-${invocation.index}`,
-      ...placeholdersOf(invocation as Invocation),
+      ...placeholdersOf(sent),
     };
     return (comparison < 0 ? steps : steps.slice(0, comparison + 1)).flatMap((step) =>
       this.clientRequest(step, node, known),
@@ -109,6 +117,19 @@ export class Requests {
             ? ' --fail 2>/dev/null'
             : ` | grep -E ${quote(`HTTP (${[ok].flat().join('|')})]`)}`;
     return [isRetried ? retried(line + check) : line, ...this.#takeLines(step)];
+  }
+
+  calls(calls: readonly Call[], node: string): readonly string[] {
+    return this.#callLines(calls, node, this.route(node).host);
+  }
+
+  preparation({ node, call, until }: Exclude<PreparationStep, { task: string }>): string {
+    const line =
+      'argv' in call
+        ? this.#cluster!.commandLine(node, call)
+        : this.#callLines([call], node, node).join('; ');
+    const check = until !== undefined ? ` | grep -qzP ${quote(until)}` : 'method' in call ? ' --fail' : '';
+    return `${retried(line + check)} >/dev/null 2>&1`;
   }
 
   portCheck(node: string, port: number): string {
@@ -176,11 +197,22 @@ export class Requests {
       '$1',
     );
     const output = content.take === undefined ? [] : [`-o "${REPLY}" -D "${REPLY}.headers"`];
-    return [
-      `${prefix}curl "\${options[@]}"`,
-      ...output,
-      ...curlArguments({ ...content, method, url, login }, templates),
-    ].join(' ');
+    return [prefix + CURL, ...output, ...curlArguments({ ...content, method, url, login }, templates)].join(
+      ' ',
+    );
+  }
+
+  #callLines(calls: readonly Call[], node: string, host: string): readonly string[] {
+    const portOf = portResolver(
+      this.#system as ProgramSystem,
+      this.#fields?.client,
+      planTopology(this.#plan).kinds,
+    );
+    return callLines(
+      calls.map((call) => ({ ...call, port: portOf(node, call.port) })),
+      host,
+      this.#templates,
+    );
   }
 
   #textLine(node: string, port: number, text: string | undefined, known: TemplateVars): string {

@@ -6,6 +6,7 @@ import type { Json } from '../../../history/op.ts';
 import { printableLine } from '../../../platform/text/printable.ts';
 import type { SystemTraits } from '../../../systems/contract.ts';
 import { isProgram } from '../../../systems/program.ts';
+import type { Call } from '../../../systems/programs/kit/transcript.ts';
 import { isSqlSystem } from '../../../systems/programs/sql/system.ts';
 import { kindsBefore } from '../../hosts/programs/nodes/start-order.ts';
 import type { Plan } from '../../plan/index.ts';
@@ -18,6 +19,7 @@ import { ShellTemplates, UnsupportedInScript } from '../../run/plan/races/shell-
 import type { Secrets } from '../../secrets/secrets.ts';
 import type { OpStatements } from '../../store/statements.ts';
 import { operationText } from '../report/excerpt.ts';
+import { BuiltInClient } from './built-in-client.ts';
 import { Cluster } from './cluster.ts';
 import { isInterleaved, nodeOf, overlap, type Course, type Operation } from './course.ts';
 import { faultCommands, losesPower, lostData, targetsOf } from './faults.ts';
@@ -84,6 +86,7 @@ export class ScriptWriter {
   readonly #templates: ShellTemplates;
   readonly #cluster: Cluster | undefined;
   readonly #requests: Requests;
+  readonly #builtIn: BuiltInClient;
   readonly #clientNode: string;
   #manualSteps = 0;
 
@@ -101,6 +104,7 @@ export class ScriptWriter {
     const startsServers = isProgram(system) && fields?.at === undefined && !hasImages(fields ?? {});
     this.#cluster = startsServers ? new Cluster(plan, system, version, this.#templates, secrets) : undefined;
     this.#requests = new Requests(plan, system, this.#cluster, this.#templates);
+    this.#builtIn = new BuiltInClient(plan, system, version, this.#cluster);
     this.#clientNode = planTopology(plan).clientNodes[0]!;
   }
 
@@ -116,7 +120,7 @@ export class ScriptWriter {
       ...(plan.unsyncedStartup === true ? [] : withDisk.map((node) => `sync -f /run/${node}`)),
       '',
       '# The steps. Each prints what happened in the recorded run, and then what happens now.',
-      ...this.#stepLines(),
+      ...(await this.#stepLines()),
       ...(cluster ? ['', "echo; echo '== The last lines of the logs'; tail -v -n 5 /run/*.log"] : []),
     ];
     const configuration = cluster?.configurationLines() ?? [];
@@ -213,7 +217,9 @@ export class ScriptWriter {
       );
     const schema = ownScript === 'sql' ? [] : await this.#requests.schema();
     const base = isSqlSystem(system) ? system.sql.server : system;
+    const preparation = this.#builtIn.preparation();
     const formsInCode =
+      preparation === undefined &&
       plan.system.described === undefined &&
       nodes.length > 1 &&
       'program' in base &&
@@ -222,6 +228,9 @@ export class ScriptWriter {
       ...(formsInCode && this.#cluster
         ? this.#byHand(`join ${nodes.join(', ')} into one cluster, if their commands have not done so`)
         : []),
+      ...(preparation ?? []).flatMap((step) =>
+        'task' in step ? this.#byHand(step.task) : this.#requests.preparation(step),
+      ),
       ...steps,
       ...(schema.length > 0
         ? [
@@ -233,7 +242,7 @@ export class ScriptWriter {
     return lines.length === 0 ? [] : ['', '# Prepare the system.', ...lines];
   }
 
-  #stepLines(): readonly string[] {
+  async #stepLines(): Promise<readonly string[]> {
     const { plan, course, ownScript } = this.#sources;
     if (ownScript === 'sql') return ["read -rp 'Send the statements in the order given, then press Enter. '"];
     if (ownScript === 'race') {
@@ -247,8 +256,11 @@ export class ScriptWriter {
     }
     if (plan.workload.requests !== undefined) return this.#listLines(plan.workload.requests);
 
+    const calls = await this.#builtIn.callsOf(course.operations);
     const steps = [
-      ...course.operations.flatMap((one) => this.#statementSteps(one) ?? this.#operationStep(one)),
+      ...course.operations.flatMap(
+        (one) => this.#statementSteps(one) ?? this.#operationStep(one, calls.get(one)),
+      ),
       ...course.faults.flatMap((one) => this.#faultSteps(one)),
     ]
       .filter(({ from }) => from <= course.end)
@@ -286,13 +298,14 @@ export class ScriptWriter {
     ];
   }
 
-  #operationStep(operation: Operation): Step {
+  #operationStep(operation: Operation, calls: readonly Call[] | undefined): Step {
     const { invocation, completion = invocation } = operation;
     const node = nodeOf(operation) ?? this.#clientNode;
     const sent = this.#sources.statements.find(({ op }) => op === invocation.index);
     const isWrong = operation === this.#sources.course.proof[0];
     const lines = this.#orByHand('send this request', () => {
       if (!planTopology(this.#sources.plan).nodes.includes(node)) throw new UnsupportedInScript();
+      if (calls !== undefined) return this.#requests.calls(calls, node);
       return sent === undefined
         ? this.#requests.operation(operation, node)
         : [this.#requests.sql([...sent.session, ...sent.statements.map(({ text }) => text)], node)];

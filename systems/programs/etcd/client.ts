@@ -1,8 +1,9 @@
 /** The adapter for etcd's JSON gateway. */
-import type { Invocation, Json } from '../../contract.ts';
+import type { Invocation, Json, OptionValues } from '../../contract.ts';
 import type { ProgramEnv } from '../../program.ts';
 import type { Attempt } from '../kit/attempt.ts';
 import type { Adapter } from '../kit/client.ts';
+import type { RequestSender } from '../kit/http.ts';
 import { DECLINED_ERRORS, isRead, type Outcome } from '../kit/outcome.ts';
 import {
   decodeElement,
@@ -12,6 +13,7 @@ import {
   parseStoreOperation,
   type StoreOperation,
 } from '../kit/store.ts';
+import { formNames } from './forms.ts';
 import { Gateway, INVALID_TOKEN } from './gateway.ts';
 import { performOnLease } from './leases.ts';
 import {
@@ -50,6 +52,13 @@ export interface EtcdOptions {
   readonly usesLockService: boolean;
 }
 
+export const etcdOptionsOf = (options: OptionValues): EtcdOptions => ({
+  serializable: options['reads'] === 'serializable',
+  hasAuth: options['auth'] === true,
+  forms: formNames(String(options['requests'] ?? 'plain')),
+  usesLockService: options['locks'] === 'service',
+});
+
 export class EtcdAdapter implements Adapter {
   readonly routing = 'any-node';
   readonly #env: ProgramEnv;
@@ -59,8 +68,12 @@ export class EtcdAdapter implements Adapter {
   readonly #name = newClientName();
   #enqueuedCount = 0;
 
-  constructor(env: ProgramEnv, { serializable, hasAuth, forms, usesLockService }: EtcdOptions) {
-    this.#gateway = new Gateway(env, hasAuth, forms);
+  constructor(
+    env: ProgramEnv,
+    { serializable, hasAuth, forms, usesLockService }: EtcdOptions,
+    http?: RequestSender,
+  ) {
+    this.#gateway = new Gateway(env, hasAuth, forms, http);
     this.#usesLockService = usesLockService;
     this.#env = env;
     this.#serializable = serializable;

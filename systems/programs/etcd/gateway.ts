@@ -2,7 +2,7 @@
 import type { Json, NodeId } from '../../contract.ts';
 import type { Address, ProgramEnv } from '../../program.ts';
 import type { Attempt } from '../kit/attempt.ts';
-import { sendOnce, type HttpRequest, type HttpResponse } from '../kit/http.ts';
+import { sendOnce, type HttpRequest, type HttpResponse, type RequestSender } from '../kit/http.ts';
 import { decodeElement } from '../kit/store.ts';
 import { PlainHttpSender } from '../kit/plain-http.ts';
 import { definePerRunState } from '../kit/run-state.ts';
@@ -102,10 +102,16 @@ export class Gateway {
   readonly #env: ProgramEnv;
   readonly #hasAuth: boolean;
   readonly #requestForms: readonly string[];
-  readonly #http = new PlainHttpSender();
+  readonly #http: RequestSender;
 
-  constructor(env: ProgramEnv, hasAuth: boolean, forms: readonly string[]) {
+  constructor(
+    env: ProgramEnv,
+    hasAuth: boolean,
+    forms: readonly string[],
+    http: RequestSender = new PlainHttpSender(),
+  ) {
     this.#env = env;
+    this.#http = http;
     this.#requestForms = forms;
     this.#hasAuth = hasAuth || configuredLoginRequest(env, env.nodes[0]!) !== undefined;
   }

@@ -5,10 +5,11 @@ import { createAdapterClient } from '../kit/client.ts';
 import { STORE_OBJECTS } from '../kit/store.ts';
 import { isAtLeast } from '../kit/version.ts';
 import { actions } from './actions.ts';
-import { EtcdAdapter } from './client.ts';
+import { EtcdAdapter, etcdOptionsOf } from './client.ts';
 import { FORM_NAMES, formNames, NON_FAILING_FORMS } from './forms.ts';
 import { CLIENT_PORT, enableAuth } from './gateway.ts';
 import { allHaveLeader, fetchStatus } from './status.ts';
+import { transcript } from './transcript.ts';
 
 const PEER_PORT = 2380;
 
@@ -131,16 +132,9 @@ export const system: ProgramSystem = {
     status: fetchStatus,
   },
   delivery: ['route'],
+  transcript,
   createClient: (env, { options }) =>
-    createAdapterClient(
-      env,
-      new EtcdAdapter(env as ProgramEnv, {
-        serializable: options['reads'] === 'serializable',
-        hasAuth: options['auth'] === true,
-        forms: formNames(String(options['requests'] ?? 'plain')),
-        usesLockService: options['locks'] === 'service',
-      }),
-    ),
+    createAdapterClient(env, new EtcdAdapter(env as ProgramEnv, etcdOptionsOf(options))),
 };
 
 /** Returns the flags for the options that are set and that the release has. */

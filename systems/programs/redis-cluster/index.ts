@@ -3,8 +3,8 @@
  * are replicated, so a failover may lose some. Redis makes no stronger guarantee.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { NodeId } from '../../contract.ts';
-import type { ProgramEnv, ProgramSystem } from '../../program.ts';
+import type { NodeId, OptionValues } from '../../contract.ts';
+import type { Command, ProgramEnv, ProgramSystem } from '../../program.ts';
 import { createAdapterClient } from '../kit/client.ts';
 import { STORE_OBJECTS } from '../kit/store.ts';
 import { deleteLibrary } from '../redis/clean-up.ts';
@@ -32,6 +32,7 @@ import { ClusterRoute } from './route.ts';
 const BUS_PORT = REDIS_PORT + 10_000;
 /** How long to wait for the servers to respond before creating the cluster, in ms. */
 const STARTUP_TIMEOUT_MS = 60_000;
+const SERVING = 'cluster_state:ok';
 
 export const system: ProgramSystem = {
   name: 'redis-cluster',
@@ -89,9 +90,7 @@ export const system: ProgramSystem = {
     async settle(env, runOn) {
       const deadline = env.now() + STARTUP_TIMEOUT_MS;
       while (!(await answersPing(env, env.nodes)) && env.now() < deadline) await sleep(50);
-      const addresses = env.nodes.map((node) => `${env.reach(node, REDIS_PORT).host}:${REDIS_PORT}`);
-      const create = ['redis-cli', '--cluster', 'create', ...addresses];
-      await runOn(env.nodes[0]!, { argv: [...create, '--cluster-replicas', '1', '--cluster-yes'] });
+      await runOn(env.nodes[0]!, createCommand(env));
     },
     async ready(env, nodes) {
       const answers = await Promise.all(nodes.map((node) => isServing(env, node)));
@@ -115,14 +114,34 @@ export const system: ProgramSystem = {
     },
     shows: MARK_PATTERNS,
   },
-  createClient(env: ProgramEnv, { options }) {
-    const confirmation = () => (options['wait'] ? { words: ['wait', 1], copies: 1 } : undefined);
-    return createAdapterClient(env, new RedisAdapter(env, new ClusterRoute(env), { options, confirmation }));
+  transcript: {
+    client: (env, options) => createAdapter(env, options).transcribe,
+    preparation: (env) => [
+      { node: env.nodes[0]!, call: createCommand(env) },
+      ...env.nodes.map((node) => ({
+        node,
+        call: { port: REDIS_PORT, commands: [['cluster', 'info'], ['role']] },
+        until: `(?s)${SERVING}.*\\s(master|connected)\\s`,
+      })),
+    ],
   },
+  createClient: (env: ProgramEnv, { options }) => createAdapterClient(env, createAdapter(env, options)),
 };
 
+function createAdapter(env: ProgramEnv, options: OptionValues): RedisAdapter {
+  const confirmation = () => (options['wait'] ? { words: ['wait', 1], copies: 1 } : undefined);
+  return new RedisAdapter(env, new ClusterRoute(env), { options, confirmation });
+}
+
+function createCommand(env: ProgramEnv): Command {
+  const addresses = env.nodes.map((node) => `${env.reach(node, REDIS_PORT).host}:${REDIS_PORT}`);
+  return {
+    argv: ['redis-cli', '--cluster', 'create', ...addresses, '--cluster-replicas', '1', '--cluster-yes'],
+  };
+}
+
 async function isServing(env: ProgramEnv, node: NodeId): Promise<boolean> {
-  return String(await sendCommand(env, node, ['cluster', 'info'])).includes('cluster_state:ok');
+  return String(await sendCommand(env, node, ['cluster', 'info'])).includes(SERVING);
 }
 
 /** Counts the replicas that have finished their initial sync. A master killed before that is never replaced. */

@@ -106,15 +106,23 @@ export const system: ProgramSystem = {
     },
     shows: MARK_PATTERNS,
   },
-  createClient(env: ProgramEnv, { options }) {
-    const copies = nodesWithProcess('redis', env).length - 1;
-    const confirmation = () => (options['wait'] ? { words: ['wait', copies], copies } : undefined);
-    return createAdapterClient(
-      env,
-      new RedisAdapter(env, new SentinelRoute(env, String(options['group'])), { options, confirmation }),
-    );
+  transcript: {
+    client: (env, options) => createAdapter(env, options).transcribe,
+    preparation: (env, options) =>
+      nodesWithProcess('sentinel', env).map((node) => ({
+        node,
+        call: { port: SENTINEL_PORT, commands: [['sentinel', 'master', String(options['group'])]] },
+        until: fullDiscovery(env).flat().join('\\s'),
+      })),
   },
+  createClient: (env: ProgramEnv, { options }) => createAdapterClient(env, createAdapter(env, options)),
 };
+
+function createAdapter(env: ProgramEnv, options: OptionValues): RedisAdapter {
+  const copies = nodesWithProcess('redis', env).length - 1;
+  const confirmation = () => (options['wait'] ? { words: ['wait', copies], copies } : undefined);
+  return new RedisAdapter(env, new SentinelRoute(env, String(options['group'])), { options, confirmation });
+}
 
 function serverCommand({ options }: ProgramNode): Command {
   return { argv: ['redis-server', 'redis.conf', ...settingArguments(options)] };
@@ -145,14 +153,17 @@ async function isSentinelUp(env: ProgramEnv, node: NodeId): Promise<boolean> {
 
 /** Returns whether every Sentinel has discovered all replicas and all other Sentinels. */
 async function haveSentinelsDiscoveredAll(env: ProgramEnv): Promise<boolean> {
-  const servers = nodesWithProcess('redis', env);
   const sentinels = nodesWithProcess('sentinel', env);
   const all = await Promise.all(sentinels.map((node) => masterInfo(env, node, masterGroupName(env, node))));
-  return all.every(
-    (info) =>
-      info.get('num-other-sentinels') === String(sentinels.length - 1) &&
-      info.get('num-slaves') === String(servers.length - 1),
-  );
+  return all.every((info) => fullDiscovery(env).every(([field, count]) => info.get(field) === count));
+}
+
+/** The fields are in the order of a Sentinel's reply. */
+function fullDiscovery(env: ProgramEnv): readonly (readonly [field: string, count: string])[] {
+  return [
+    ['num-slaves', String(nodesWithProcess('redis', env).length - 1)],
+    ['num-other-sentinels', String(nodesWithProcess('sentinel', env).length - 1)],
+  ];
 }
 
 function redisConf(node: ProgramNode): string {

@@ -6,6 +6,7 @@ import type { Adapter } from '../kit/client.ts';
 import { Connections } from '../kit/connections.ts';
 import { isRead, shortLine, type Outcome } from '../kit/outcome.ts';
 import { newClientName, parseStoreOperation } from '../kit/store.ts';
+import type { Transcriber } from '../kit/transcript.ts';
 import { isAtLeast } from '../kit/version.ts';
 import { ErrorReply, RespConnection, type RespValue } from '../wire/resp.ts';
 import type { Batch, CommandWords } from './batch.ts';
@@ -30,15 +31,18 @@ export interface Route {
   beforeFinalRead?(): void;
 }
 
+interface Confirmation {
+  readonly words: CommandWords;
+  readonly copies?: number;
+}
+
 export interface RedisClientOptions {
   readonly options: OptionValues;
   /**
    * Returns the command that must confirm each write on `node`. A command with `copies` takes a timeout and must report
    * that number; any other command must return OK.
    */
-  readonly confirmation?:
-    | ((node: NodeId) => { readonly words: CommandWords; readonly copies?: number } | undefined)
-    | undefined;
+  readonly confirmation?: ((node: NodeId) => Confirmation | undefined) | undefined;
 }
 
 export class RedisAdapter implements Adapter {
@@ -94,6 +98,22 @@ export class RedisAdapter implements Adapter {
     this.#connections.close();
   }
 
+  /** Gives what `invoke` sends if all goes well, for a bug report. */
+  readonly transcribe: Transcriber = async (invocation, timeout) => {
+    const { commands, nextBatch } = this.#requestFor(invocation).batch;
+    if (nextBatch !== undefined) return undefined;
+
+    const confirmation = this.#confirmationOf(invocation, invocation.node!, timeout);
+    const followsRedirects = this.#route.importingNode !== undefined;
+    return [
+      {
+        port: REDIS_PORT,
+        commands: [...commands, ...(confirmation ? [confirmation.words] : [])],
+        followsRedirects,
+      },
+    ];
+  };
+
   #requestFor(invocation: Invocation): Omit<RedisCommand, 'words'> & { readonly batch: Batch } {
     const draw = (count: number): number => (count === 1 ? 0 : Math.floor(this.#env.random('form') * count));
     // A final read must not take one of the slow paths.
@@ -115,15 +135,20 @@ export class RedisAdapter implements Adapter {
     { node, timeLeft }: Attempt,
   ): Promise<Outcome> {
     const confirmation =
-      outcome.kind === 'ok' && !isRead(invocation) ? this.#confirmation?.(node!) : undefined;
+      outcome.kind === 'ok' ? this.#confirmationOf(invocation, node!, timeLeft) : undefined;
     if (confirmation === undefined) return outcome;
     const { words, copies } = confirmation;
-    const timeout = copies === undefined ? [] : [Math.max(1, Math.floor(0.9 * timeLeft))];
-    const reply = await connection.request([...words, ...timeout]);
+    const reply = await connection.request(words);
     const [count] = [reply].flat(1) as readonly unknown[];
     if (copies === undefined ? reply === 'OK' : typeof count === 'number' && count >= copies) return outcome;
     const problem = reply instanceof ErrorReply ? reply.message : `${String(count)} of ${copies} copies`;
     return { kind: 'error', error: shortLine(`${words[0]}: ${problem}`) };
+  }
+
+  #confirmationOf(invocation: Invocation, node: NodeId, timeLeft: number): Confirmation | undefined {
+    const confirmation = isRead(invocation) ? undefined : this.#confirmation?.(node);
+    if (confirmation?.copies === undefined) return confirmation;
+    return { ...confirmation, words: [...confirmation.words, Math.max(1, Math.floor(0.9 * timeLeft))] };
   }
 
   async #nodeFor(key: string): Promise<NodeId> {

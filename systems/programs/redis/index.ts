@@ -1,4 +1,5 @@
 /** A single Redis server. It must keep all acknowledged writes only if it syncs after every write. */
+import type { OptionValues } from '../../contract.ts';
 import type { ProgramEnv, ProgramSystem } from '../../program.ts';
 import { createAdapterClient } from '../kit/client.ts';
 import { STORE_OBJECTS } from '../kit/store.ts';
@@ -86,14 +87,21 @@ export const system: ProgramSystem = {
     actions: { ...ACTIONS, ...SERVER_ACTIONS },
     shows: MARK_PATTERNS,
   },
-  createClient(env: ProgramEnv, { options }) {
-    const route = { nodeFor: () => env.nodes[0]!, forget: () => undefined };
-    const confirmation = (node: string) =>
-      options['waitaof'] && hasWaitAof(env.versionOf?.(node))
-        ? { words: ['waitaof', 1, 0], copies: 1 }
-        : options['save'] === true
-          ? { words: ['save'] }
-          : undefined;
-    return createAdapterClient(env, new RedisAdapter(env, route, { options, confirmation }));
+  transcript: {
+    client: (env, options) => createAdapter(env, options).transcribe,
+    preparation: ({ nodes }) =>
+      nodes.map((node) => ({ node, call: { port: REDIS_PORT, commands: [['ping']] }, until: 'PONG' })),
   },
+  createClient: (env: ProgramEnv, { options }) => createAdapterClient(env, createAdapter(env, options)),
 };
+
+function createAdapter(env: ProgramEnv, options: OptionValues): RedisAdapter {
+  const route = { nodeFor: () => env.nodes[0]!, forget: () => undefined };
+  const confirmation = (node: string) =>
+    options['waitaof'] && hasWaitAof(env.versionOf?.(node))
+      ? { words: ['waitaof', 1, 0], copies: 1 }
+      : options['save'] === true
+        ? { words: ['save'] }
+        : undefined;
+  return new RedisAdapter(env, route, { options, confirmation });
+}

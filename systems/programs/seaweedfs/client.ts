@@ -3,7 +3,13 @@ import type { Invocation } from '../../contract.ts';
 import type { ProgramEnv } from '../../program.ts';
 import type { Attempt } from '../kit/attempt.ts';
 import type { Adapter } from '../kit/client.ts';
-import { HttpSender, statusText, type HttpRequest, type HttpResponse } from '../kit/http.ts';
+import {
+  HttpSender,
+  statusText,
+  type HttpRequest,
+  type HttpResponse,
+  type RequestSender,
+} from '../kit/http.ts';
 import type { Outcome } from '../kit/outcome.ts';
 import { decodeElement, decodeValue, newClientName, parseStoreOperation } from '../kit/store.ts';
 
@@ -35,9 +41,14 @@ export class FilerAdapter implements Adapter {
   readonly #env: ProgramEnv;
   readonly #query: string;
   readonly #name = newClientName();
-  readonly #http = new HttpSender();
+  readonly #http: RequestSender;
 
-  constructor(env: ProgramEnv, { fsync }: { readonly fsync: boolean }) {
+  constructor(
+    env: ProgramEnv,
+    { fsync }: { readonly fsync: boolean },
+    http: RequestSender = new HttpSender(),
+  ) {
+    this.#http = http;
     this.#env = env;
     this.#query = fsync ? '?fsync=true' : '';
   }

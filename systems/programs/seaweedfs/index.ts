@@ -7,6 +7,7 @@ import type { NodeId, ProgramStatus } from '../../contract.ts';
 import type { Command, Kind, ProgramEnv, ProgramNode, ProgramSystem } from '../../program.ts';
 import { createAdapterClient } from '../kit/client.ts';
 import { sendOnce, statusText, type HttpRequest } from '../kit/http.ts';
+import { recordingClient } from '../kit/recording.ts';
 import { FILER_PORT, FilerAdapter } from './client.ts';
 
 const MASTER_PORT = 9333;
@@ -17,6 +18,8 @@ const GRPC_OFFSET = 10_000;
 const PROBE_TIMEOUT_MS = 3000;
 const ACTION_TIMEOUT_MS = 20_000;
 const FIRST_WRITE_TIMEOUT_MS = 60_000;
+const FIRST_VOLUMES = { method: 'GET', path: '/vol/grow?count=2' };
+const FIRST_FILE = { method: 'PUT', path: '/ready', body: 'ready' };
 
 export const system: ProgramSystem = {
   name: 'seaweedfs',
@@ -113,6 +116,26 @@ export const system: ProgramSystem = {
     },
   },
   delivery: ['route'],
+  transcript: {
+    client(env, options) {
+      const record = recordingClient(
+        env,
+        '{}',
+        (http) => new FilerAdapter(env, { fsync: options['fsync'] === true }, http),
+      );
+      return async (invocation) => {
+        const readsFiles = invocation.final === true && invocation.object === 'set';
+        return (await record(invocation)).map((call) => ({
+          ...call,
+          ...(readsFiles && { linkFilter: '.Entries[]?.FullPath' }),
+        }));
+      };
+    },
+    preparation: ({ nodes, kinds }) => [
+      { node: kinds!['master']![0]!, call: { port: MASTER_PORT, ...FIRST_VOLUMES } },
+      { node: nodes[0]!, call: { port: FILER_PORT, ...FIRST_FILE } },
+    ],
+  },
   createClient: (env, { options }) =>
     createAdapterClient(env, new FilerAdapter(env as ProgramEnv, { fsync: options['fsync'] === true })),
 };
@@ -182,14 +205,8 @@ async function writeFirstFile(env: ProgramEnv): Promise<void> {
   const deadline = env.now() + FIRST_WRITE_TIMEOUT_MS;
   for (;;) {
     try {
-      await askMaster(env, env.nodes[0]!, '/vol/grow?count=2');
-      await fetchBody(
-        env,
-        env.nodes[0]!,
-        FILER_PORT,
-        { method: 'PUT', path: '/ready', body: 'ready' },
-        ACTION_TIMEOUT_MS,
-      );
+      await askMaster(env, env.nodes[0]!, FIRST_VOLUMES.path);
+      await fetchBody(env, env.nodes[0]!, FILER_PORT, FIRST_FILE, ACTION_TIMEOUT_MS);
       return;
     } catch (error) {
       if (env.now() > deadline) throw error;
