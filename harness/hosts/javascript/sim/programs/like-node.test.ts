@@ -154,7 +154,7 @@ test('the hooks of a loader of TypeScript are left out, and a virtual URL is ref
 
 test('the flags for warnings, rejections and names', () =>
   expectSameOutput(
-    'node --no-deprecation --disable-warning=A --unhandled-rejections=strict --dns-result-order=ipv6first main.js',
+    'node --max-old-space-size-percentage=75 --heapsnapshot-near-heap-limit=1 --report-on-fatalerror --no-deprecation --disable-warning=A --unhandled-rejections=strict --dns-result-order=ipv6first main.js',
     {
       'main.js': `console.log(require('dns').getDefaultResultOrder(), process.noDeprecation);
         for (const event of ['warning', 'uncaughtException', 'unhandledRejection'])
