@@ -208,6 +208,20 @@ test.each([
 });
 
 test.each([
+  ['/^Error: .*/', 'Error: database is locked', 'info'],
+  ['/^Error: .*/', 'done', 'ok'],
+  ['json.error', 'done', 'ok'],
+])('with the error field %s, a put that gets the text %j ends with %s', async (error, body, type) => {
+  const { port } = await mockServer((_, socket) => socket.write(httpResponse(200, body)));
+  const env = envWithPorts(port);
+  const put = { do: 'PUT /', ok: 200 };
+  const client = createAdapterClient(env, new HttpAdapter(env, { http: 80, error, put }));
+  onTestFinished(() => client.close());
+
+  expect((await invokeAndWait(client, { f: 'put', key: 'k', value: '1' })).type).toBe(type);
+});
+
+test.each([
   [[404], 'ok'],
   [[200, 404], 'fail'],
 ])('a list whose pages have the statuses %j ends with %s', async (statuses, type) => {

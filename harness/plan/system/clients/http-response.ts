@@ -84,7 +84,12 @@ function isAnswer(
   const mayLackFlag = outcome.kind === 'declined';
   const isSuspect = mayLackFlag || errorPart !== undefined || response.body.includes('"error');
   const body = isSuspect ? tryParseJson(response.body) : undefined;
-  if (body === undefined) return true;
+  if (body === undefined)
+    return (
+      errorPart === undefined ||
+      jsonPathOf(errorPart, vars) !== undefined ||
+      !isError(select(errorPart, response, vars))
+    );
 
   const path = (typeof part === 'string' && jsonPathOf(part, vars)) || [];
   const named = errorPart === undefined ? undefined : select(errorPart, response, vars);

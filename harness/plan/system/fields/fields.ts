@@ -177,7 +177,7 @@ const clientSchema = strictObjectSchema({
   error: selectorSchema
     .optional()
     .describe(
-      'Where a JSON response with a successful status reports an error, such as `json.error.code`. The outcome is then unknown, whatever `ok` selects.',
+      'Where a response with a successful status reports an error, such as `json.error.code` or `/^Error: .*/`. The outcome is then unknown, whatever `ok` selects.',
     ),
   refused: statusCodesSchema
     .optional()
