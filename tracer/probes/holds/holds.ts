@@ -12,6 +12,7 @@ import type { AddressSpace } from '../breakpoints/address-space.ts';
 import type { Breakpoints } from '../breakpoints/breakpoints.ts';
 import type { LoadedFile } from '../breakpoints/loaded-file.ts';
 import type { BreakpointHit, Probe } from '../breakpoints/probe.ts';
+import { canAnotherRun } from './other-threads.ts';
 import { isMonitorSleep } from '../../schedule/go-monitor.ts';
 import type { Observer, ObservedStep } from '../../schedule/observer.ts';
 import { MILLISECOND, type Clock } from '../../world/clock.ts';
@@ -336,7 +337,7 @@ export class Holds implements Probe, Observer {
     if (
       !isFixed &&
       holdData === undefined &&
-      !this.#canAnotherRun(thread, now + Math.round(hold.for * MILLISECOND))
+      !canAnotherRun(this.#world, thread, now + Math.round(hold.for * MILLISECOND))
     )
       return false;
     const space = this.#world.breakpoints.getAddressSpace(thread.process);
@@ -346,19 +347,6 @@ export class Holds implements Probe, Observer {
     this.#log.add(held, thread, space.executable);
     if (pause !== undefined) state.pausedUntil = held.end + (held.end - now) * pause;
     return true;
-  }
-
-  /** A hold during which nothing else happens would only use up the limits. */
-  #canAnotherRun(thread: Thread, until: number): boolean {
-    const { threads, timers } = this.#world;
-    const others = threads.allThreads.filter(
-      (other) => other !== thread && !other.process.isStopped && !other.isRuntimeService,
-    );
-    return (
-      timers.nextDeadline < until ||
-      others.some(({ wait, deadline, isUrgent }) => wait === undefined || deadline < until || isUrgent) ||
-      others.some(({ wait }) => wait?.descriptors?.some(([descriptor, events]) => descriptor.isReady(events)))
-    );
   }
 
   /** Without other threads or shared memory, a process is affected by others only at system calls. */
