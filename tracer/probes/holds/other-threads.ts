@@ -1,6 +1,7 @@
 /** A hold during which nothing else happens would only use up the limits. */
 import type { Thread } from '../../world/thread.ts';
-import type { World } from '../../world/world.ts';
+import type { Threads } from '../../world/threads.ts';
+import type { Timers } from '../../world/timers.ts';
 
 /** The driver's other threads work for V8. Their tasks depend on the driver's earlier runs, which a replay does not have. */
 const isService = ({ isRuntimeService, isDriver, number }: Thread): boolean =>
@@ -8,7 +9,7 @@ const isService = ({ isRuntimeService, isDriver, number }: Thread): boolean =>
 
 /** Returns whether anything but `thread` can run before the time `until`. */
 export function canAnotherRun(
-  { threads, timers }: Pick<World, 'threads' | 'timers'>,
+  { threads, timers }: { readonly threads: Threads; readonly timers: Timers },
   thread: Thread,
   until: number,
 ): boolean {
