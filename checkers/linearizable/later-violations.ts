@@ -29,7 +29,10 @@ async function checkKeys(ops: readonly Op[], model: Model, timeout: number): Pro
 export interface LaterViolation {
   /** It lacks a counterexample if the search cannot go on. Otherwise that is one of a part of the key. */
   readonly found: KeyDetails;
-  /** Returns `found` with the reason that the whole key gives, or only that part, the writers of the failing result and the key's last ops. */
+  /**
+   * Returns `found` with its reason. `whole` derives the reason from all ops of the key. `near` is cheaper: it reads only the
+   * part that failed, the writers of the failing result, and the key's last ops.
+   */
   withReason(scope: 'whole' | 'near'): KeyDetails;
   /** Returns it with a counterexample of the whole key, which takes time in proportion to its length. */
   prove(): Promise<KeyDetails | undefined>;

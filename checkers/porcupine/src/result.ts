@@ -161,7 +161,7 @@ export interface Counterexample {
   readonly minimal: boolean;
   /** True if a search without the model's hints also finds the counterexample invalid. */
   readonly confirmed: boolean;
-  /** The reason of the search from which the reducer has started. */
+  /** Why the search rejected the history, before the reducer shortened it. */
   readonly refutation: SearchReason;
   /** The method that has shortened the history (`counterexample/counterexample.ts`). */
   readonly reducer: string;

@@ -192,3 +192,16 @@ test('a report that is moved changes the paths that it has, and gets no others',
   ]);
   expect(moved.code?.folder).toBe('new/c');
 });
+
+test.each([
+  ['no finding', [], true],
+  ['a known finding of another check', [group('set')], true],
+  ['a known outage', [group('availability', 'outage')], false],
+])(
+  'without a lasting fault, require.outage counts as tested only after an outage: %s',
+  (_, known, isUntested) => {
+    const fields = { unknowns: [], known, drawsLastingFaults: true, exposure: { lastingRounds: 0 } };
+    const caveats = caveatsOfWhole({ ...reportOf({}), ...fields });
+    expect(caveats.some(({ check }) => check === 'availability')).toBe(isUntested);
+  },
+);

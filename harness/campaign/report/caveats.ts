@@ -21,6 +21,7 @@ export interface CaveatFields {
   readonly tally: Tally;
   readonly failures: readonly FailureGroup[];
   readonly unknowns: readonly FailureGroup[];
+  readonly known?: readonly FailureGroup[] | undefined;
   readonly tests?: unknown;
   readonly exposure?: Pick<Exposure, 'steps' | 'lastingRounds' | 'procedures'> | undefined;
   readonly drawsLastingFaults?: boolean | undefined;
@@ -103,7 +104,9 @@ export function caveatsOfWhole(report: CaveatFields): readonly Caveat[] {
     caveats.push({ check: 'faults', part: 'steps', stance: 'scope', cause: 'not-exercised', reason });
   }
 
-  if (report.drawsLastingFaults === true && report.exposure?.lastingRounds === 0 && failures.length === 0)
+  // A known outage shows that the limit can fail, however short its fault was.
+  const hasFailed = failures.length > 0 || report.known?.some(({ checker }) => checker === 'availability');
+  if (report.drawsLastingFaults === true && report.exposure?.lastingRounds === 0 && !hasFailed)
     caveats.push({
       check: 'availability',
       ...NO_LASTING_FAULT,

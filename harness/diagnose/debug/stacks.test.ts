@@ -161,6 +161,17 @@ describe.runIf(canDebug)('stacks', { tags: ['deep'] }, () => {
     expect(all).toContain('every finding is known');
   });
 
+  test('a crash that `shrink` has no time to shrink is stored with a plan that expects it', async () => {
+    const project = await Project.create('cc -O0 -o server server.c');
+    await project.run('crash');
+    const shrunk = await project.faultline('shrink', '--budget', '1ms', '--confirm', '0');
+    expect(shrunk.all).toContain('INVALID, as expected');
+    expect((await project.faultline('replay', 'results/latest')).exitCode).toBe(0);
+    expect((await project.faultline('run', 'results/latest/plan.yaml')).all).toContain(
+      'INVALID, as expected',
+    );
+  });
+
   test('a stuck system is reported with the stacks at which its nodes wait', async () => {
     const project = await Project.create('cc -g -O0 -o server server.c');
     expect(await project.run('stuck')).toMatch(

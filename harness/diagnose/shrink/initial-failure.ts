@@ -1,5 +1,5 @@
 /** Finds the run from which shrinking starts, and the finding that it must preserve. */
-import { isExpected } from '../../judge/findings/expectation.ts';
+import { fulfilsExpectation, isExpected } from '../../judge/findings/expectation.ts';
 import { matchesAnySignature, signatureOf, type Finding } from '../../judge/findings/finding.ts';
 import type { KnownSignatures } from '../../judge/findings/known.ts';
 import { findingsOf } from '../../judge/findings.ts';
@@ -83,8 +83,8 @@ export async function firstFailure(
 }
 
 /** A bare `expect: invalid` is not met by a crash, so the plan of a crash lists its findings. */
-function withExpectedFinding(plan: Plan, finding: Finding, findings: readonly Finding[]): Plan {
-  return isExpected(finding, plan)
+export function withExpectedFinding(plan: Plan, finding: Finding, findings: readonly Finding[]): Plan {
+  return isExpected(finding, plan) && fulfilsExpectation(findings, plan)
     ? plan
     : { ...plan, expectedFindings: [...new Set([finding, ...findings].map(signatureOf))] };
 }

@@ -5,7 +5,15 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { abortAfterGrace } from '../../../platform/node/grace.ts';
-import { formatProblems, loadCatalogue, loadPlan, type Catalogue } from '../../plan/index.ts';
+import { decideRun, storedFindings } from '../../judge/findings.ts';
+import {
+  formatProblems,
+  loadCatalogue,
+  loadPlan,
+  stringifyPlan,
+  type Catalogue,
+  type Plan,
+} from '../../plan/index.ts';
 import type { Op } from '../../../history/op.ts';
 import { readHistory } from '../../../history/reader.ts';
 import { runPlan, type RunOutcome } from '../../run/plan/run.ts';
@@ -17,7 +25,7 @@ import { buildShrinkReport, type ShrinkReport } from './report.ts';
 import type { ShrinkResult } from './shrink.ts';
 import { matchingFinding, violationText } from '../recording/same-failure.ts';
 import { withRequestLines } from './request-lines.ts';
-import { storeJson } from '../../store/writer/files.ts';
+import { storeFile, storeJson } from '../../store/writer/files.ts';
 
 export interface RecordOptions {
   /** The parent directory of run folders. */
@@ -39,7 +47,8 @@ export interface RecordedShrink extends RunOutcome {
 
 export async function recordShrunkRun(shrunk: ShrinkResult, options: RecordOptions): Promise<RecordedShrink> {
   const { resultsFolder, catalogue, confirmations, signal = new AbortController().signal } = options;
-  const { recording } = shrunk.smallestRun.run;
+  const { plan, run } = shrunk.smallestRun;
+  const { recording } = run;
   if (recording === undefined || !existsSync(recording.folder))
     return rerunAndRecord(shrunk, options, signal);
   const folder = new RunFolder(recording.folder);
@@ -53,7 +62,22 @@ export async function recordShrunkRun(shrunk: ShrinkResult, options: RecordOptio
   );
   const report = { ...buildShrinkReport(shrunk), ...(confirmation && { confirmation }) };
   storeJson(folder.shrink, report);
-  return { ...(await withRequestLines(recording, shrunk.smallestRun.plan, resultsFolder, signal)), report };
+  const outcome = recording.verdict.met ? recording : withExpectationOf(plan, recording);
+  return { ...(await withRequestLines(outcome, plan, resultsFolder, signal)), report };
+}
+
+/** The findings that a plan expects are listed only after a run has shown them, so that run is judged again. */
+function withExpectationOf(plan: Plan, outcome: RunOutcome): RunOutcome {
+  const folder = new RunFolder(outcome.folder);
+  const { findings = [] } = outcome.verdict;
+  const verdict = {
+    ...outcome.verdict,
+    met: decideRun(outcome.verdict, { plan }).status === 'passed',
+    findings: storedFindings(outcome.verdict, { plan }).map((ruled, at) => ({ ...findings[at], ...ruled })),
+  };
+  storeFile(folder.plan, stringifyPlan(plan, folder.path));
+  storeJson(folder.verdict, verdict);
+  return { ...outcome, verdict };
 }
 
 async function rerunAndRecord(

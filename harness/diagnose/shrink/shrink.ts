@@ -5,6 +5,7 @@ import { enableTracerReuse } from '../../../tracer/index.ts';
 import { resolveExecutionMode } from '../../hosts/execution.ts';
 import { revalidate, withStoredWeights } from '../../plan/revalidate.ts';
 import { systemEntryOf } from '../../plan/catalogue/system-entry.ts';
+import { findingsOf } from '../../judge/findings.ts';
 import { signatureOf, withoutCause, type Finding } from '../../judge/findings/finding.ts';
 import type { KnownSignatures } from '../../judge/findings/known.ts';
 import { MAX_CHARS, stringifyPlan, type Catalogue, type Plan } from '../../plan/index.ts';
@@ -20,7 +21,7 @@ import { isCopyWorthwhile } from '../recording/cheaper-plans.ts';
 import { cutOffAfter } from '../recording/cut-off.ts';
 import { OutOfTimeError, runBefore } from '../recording/deadline.ts';
 import type { FailingRun, Pass } from './failing.ts';
-import { firstFailure, sameFinding, storedFailure } from './initial-failure.ts';
+import { firstFailure, sameFinding, storedFailure, withExpectedFinding } from './initial-failure.ts';
 import { KeptRuns } from './kept-runs.ts';
 import { briefPasses, requestListPasses, selectShrinkPasses } from './passes/index.ts';
 import { quorumGuard } from './quorum.ts';
@@ -241,15 +242,16 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
         return findingIn(rerun) && rerun.held;
       }));
     const targetSignature = expectedSignature ?? signatureOf(finding);
+    const violation = findingIn(smallestRun) ?? finding;
     return {
       ...found,
       smallestRun: {
-        plan: withStoredWeights(smallest, catalogue),
+        plan: withStoredWeights(withExpectedFinding(smallest, violation, findingsOf(smallestRun)), catalogue),
         run: { ...smallestRun, ...(held && { held }) },
       },
       start: copied ? original : start,
       needsCopy,
-      violation: findingIn(result.run) ?? finding,
+      violation,
       targetSignature,
       isSameFailure: sameFinding(result.run, targetSignature, brief?.known) !== undefined,
       elapsedMs: elapsed(),

@@ -34,7 +34,7 @@ function curlLine(
   templates: ShellTemplates,
 ): string {
   const data = body === undefined ? undefined : templates.literal(body);
-  // curl would declare a form.
+  // An empty header keeps curl from adding its default type, `application/x-www-form-urlencoded`.
   const all = { ...(data && { 'content-type': '' }), ...headers };
   return [
     CURL,

@@ -98,7 +98,7 @@ export class RedisAdapter implements Adapter {
     this.#connections.close();
   }
 
-  /** Gives what `invoke` sends if all goes well, for a bug report. */
+  /** For a bug report: returns the commands that `invoke` sends when no request fails. */
   readonly transcribe: Transcriber = async (invocation, timeout) => {
     const { commands, nextBatch } = this.#requestFor(invocation).batch;
     if (nextBatch !== undefined) return undefined;
