@@ -18,7 +18,10 @@ const CLOCK_NAME =
   /time|stamp|clock|epoch|^(?:wall|mono|start|end|begin|finish|elapsed)|^(?:t|ts|at|when|now|date|tick)?(?:[nuµm]s|nanos?|micros?|millis?|secs?)?$|edat$/;
 const DURATION_NAME = /timeout|timedout|lifetime|latency|duration|took|expir|times$/;
 const RESULT_NAME = /result|output|resp|reply|answer|return|observed|actual|^(?:res|ret|rv|out|got|seen)$/;
+const SENDER_NAME = /(?:from|by|node|server|host)$/;
 const INITIAL_NAME = /^init(?:ial)?(?:value|state)?$/;
+const NO_STATE = /^(?:empty|none|nil|null|absent|unset)$/i;
+const CLOCK_READING = /^[\d:]+(?:\.\d+)?$/;
 const ISO_DATE = /^\d{4}-\d\d-\d\d[T ]\d\d:/;
 const MAX_FIELDS = 100;
 const MAX_LISTED_FIELDS = 12;
@@ -34,6 +37,8 @@ export class FileFacts {
   /** The clients that the file knows by another name than their process. */
   readonly clients = new Map<number, ProcessId>();
   readonly #unused = new Set<string>();
+  /** The first value of each field that looks like a clock. It is one only if it moves. */
+  readonly #firstReadings = new Map<string, Json>();
   readonly #clocks = new Set<string>();
   /** By function: the fields that may be its result, or null once another field has supplied that. */
   readonly #results = new Map<string, Set<string> | null>();
@@ -50,12 +55,15 @@ export class FileFacts {
     return this.#skipped?.count ?? 0;
   }
 
-  addUnused(fields: readonly RecordField[]): void {
+  /** A field that only completions have, such as `response_time`, cannot order the ops. */
+  addUnused(fields: readonly RecordField[], isCompletion = false): void {
     for (const { name, normalizedName, value } of fields) {
-      if (name === '' || this.#unused.has(name) || value === null || this.#unused.size === MAX_FIELDS)
-        continue;
-      this.#unused.add(name);
-      if (isClock(normalizedName, value)) this.#clocks.add(name);
+      if (name === '' || value === null) continue;
+      if (this.#unused.size < MAX_FIELDS) this.#unused.add(name);
+      if (this.hasTimes || this.#clocks.has(name) || !this.#unused.has(name)) continue;
+      if (!this.#firstReadings.has(name) && !isCompletion && isClock(normalizedName, value))
+        this.#firstReadings.set(name, value);
+      if ((this.#firstReadings.get(name) ?? value) !== value) this.#clocks.add(name);
     }
   }
 
@@ -71,7 +79,7 @@ export class FileFacts {
   addHeader(header: { readonly [name: string]: Json }): readonly RecordField[] {
     const fields = new FieldLookup(header).fields();
     const nested = fields.flatMap(({ value }) => (isObject(value) ? new FieldLookup(value).fields() : []));
-    const initial = [...fields, ...nested].find(({ normalizedName }) => INITIAL_NAME.test(normalizedName));
+    const initial = [...fields, ...nested].find(isInitialValue);
     this.initial ??= initial?.value;
     return fields.filter((field) => field !== initial);
   }
@@ -134,9 +142,17 @@ export class FileFacts {
   }
 }
 
+/** `init: true` is a setting, and `initial_state: empty` describes the state. */
+function isInitialValue({ normalizedName: name, value }: RecordField): boolean {
+  if (name === 'init') return typeof value === 'number' || typeof value === 'object';
+  return (
+    INITIAL_NAME.test(name) && !(name.endsWith('state') && typeof value === 'string' && NO_STATE.test(value))
+  );
+}
+
 function isClock(name: string, value: Json): boolean {
   if (DURATION_NAME.test(name) || typeof value === 'boolean') return false;
-  if (typeof value === 'string' && !/^[\d.:]+$/.test(value)) return ISO_DATE.test(value);
+  if (typeof value === 'string' && !CLOCK_READING.test(value)) return ISO_DATE.test(value);
   return CLOCK_NAME.test(name);
 }
 
@@ -145,5 +161,11 @@ const hasResult = (f: string): boolean => functionKind(f) !== 'write' || /^(?:de
 
 function isResult(name: string, value: Json): boolean {
   const isStatus = value === null || value === true || statusWord(value) !== undefined || isHttpStatus(value);
-  return RESULT_NAME.test(name) && !isStatus && !isCountField(name) && !CLOCK_NAME.test(name);
+  return (
+    RESULT_NAME.test(name) &&
+    !isStatus &&
+    !isCountField(name) &&
+    !CLOCK_NAME.test(name) &&
+    !SENDER_NAME.test(name)
+  );
 }

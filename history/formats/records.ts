@@ -184,7 +184,7 @@ export class RecordConverter {
     const unused = members
       .fieldsWithoutRole(this.#assigned.hasResult ? [...OTHER_USED_FIELDS, 'result'] : OTHER_USED_FIELDS)
       .filter(({ name }) => key.from !== 'member' || name !== key.name);
-    facts.addUnused(unused);
+    facts.addUnused(unused, type !== 'invoke');
     facts.hasSeparateSums ||= typeof result === 'number' && functionKind(f) === 'update';
     if (type === 'invoke') this.#arguments.set(process, value);
     if (type !== 'ok') return;

@@ -44,6 +44,7 @@ const records = (...steps: readonly Step[]): string =>
   );
 
 const GOOD = events(['write', 1], ['read', undefined, 1]);
+const FRESH = events(['read', undefined, null], ['write', 1]);
 const STALE = events(['write', 1], ['write', 2], ['read', undefined, 1]);
 const JOINED = lines(
   { process: 'reader', type: 'invoke', f: 'read', t_ns: 7e6 },
@@ -108,6 +109,15 @@ test.each<[string, string, string, RegExp]>([
   ['an ignored clock', JOINED, '--fields ignore=t_ns', /^0 .*not used: trace\n/s],
   ['a clock beside another', JOINED.replaceAll('"t_ns"', '"wall":1,"time"'), '', /^1 /],
   ['a latency', GOOD.replaceAll('"ok"', '"ok","latency_us":5'), '', /^0 .*not used: latency_us/s],
+  ['a duration', GOOD.replace('"ok"', '"ok","ms":5').replace('"ok","f"', '"ok","ms":6,"f"'), '', /^0 /],
+  ['a constant', GOOD.replaceAll('"f"', '"epoch":1,"f"'), '', /^0 .*not used: epoch/s],
+  ['addresses', JOINED.replaceAll(/"t_ns":(\d)0+/g, '"endpoint":"10.0.0.$1:80"'), '', /^0 /],
+  [
+    'the sender of a reply',
+    events(['acquire'], ['release']).replaceAll('"ok"', '"ok","reply_from":"n1"'),
+    '--model mutex',
+    /^0 /,
+  ],
   ['a clock in EDN', EDN, '', /^2 .*--fields time=t/s],
   ['an assigned clock in EDN', EDN, '--fields time=t', /^1 /],
   ['a field that no record has', GOOD, '--fields time=t', /^254 .*no record has a field t/],
@@ -135,6 +145,14 @@ test.each<[string, string, string, RegExp]>([
     '',
     /^1 .*from 7.*\(line 6\)/s,
   ],
+  ['a setting in a header', `{"config":{"init":true}}\n${FRESH}`, '', /^0 /],
+  ['a header that describes the state', `{"initial_state":"empty"}\n${FRESH}`, '', /^0 /],
+  [
+    'a header with absent keys',
+    `{"initial":{"x":null}}\n${FRESH.replaceAll('"f"', '"key":"x","f"')}`,
+    '',
+    /^0 /,
+  ],
   [
     'a header that no model takes',
     `{"initial":[1]}\n${events(['push', 2])}`,
@@ -145,6 +163,12 @@ test.each<[string, string, string, RegExp]>([
   ['a cut line after a violation', `${STALE}{"process":0,"ty`, '', /^1 /],
   ['a cut line of EDN', `${EDN}{:process 0 :ty`, '--fields ignore=t', /^2 .*ends inside line 5/s],
   ['a cut row', `${TABLE}bob,re`, COLUMNS, /^1 /],
+  [
+    'rows without their empty cells',
+    'client,op,start,end,value,error\n0,write,1,2,1\n0,write,5,6,2,timeout\n1,read,7,8,1',
+    '',
+    /^0 /,
+  ],
   ['no final newline', GOOD.trim(), '', /^0 /],
   ['a coarse clock', ticks(20), '', /^2 .*too coarse/s],
   ['a few calls in each tick', ticks(4), '', /^0 /],

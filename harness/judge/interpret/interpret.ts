@@ -62,7 +62,8 @@ function withHeader(
   { init, ownModel }: UserOptions,
 ): Interpretation {
   const { initial = null } = profile;
-  const isEmpty = typeof initial === 'object' && Object.keys(initial ?? {}).length === 0;
+  const isEmpty =
+    typeof initial === 'object' && Object.values(initial ?? {}).every((value) => value === null);
   if (init !== undefined || ownModel !== undefined || isEmpty) return meaning;
 
   const { model, checks, level, hasKeys } = meaning;

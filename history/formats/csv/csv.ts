@@ -88,16 +88,21 @@ export class CsvParser implements Parser {
   }
 }
 
-/** The last row is cut off if it has no newline, and ends inside quotes or before the cells that the row above it has. */
-function withoutTornRow(text: string, { separator }: Header): string {
+/** The last row is cut off if it has no newline, and ends inside quotes or has fewer cells than every line above it. */
+function withoutTornRow(text: string, { separator, line }: Header): string {
   const start = text.lastIndexOf('\n') + 1;
   const last = text.slice(start);
-  const above = text.slice(text.lastIndexOf('\n', start - 2) + 1, start);
   const cellsOf = (row: string): number => row.replaceAll(/"[^"]*"/g, '').split(separator).length;
+  const isNoLonger = (row: string): boolean => row.includes(separator) && cellsOf(row) <= cellsOf(last);
   const isWhole =
     start === 0 ||
     /^\s*(?:```)?$/.test(last) ||
-    (text.split('"').length % 2 === 1 && cellsOf(last) >= cellsOf(above));
+    (text.split('"').length % 2 === 1 &&
+      text
+        .slice(0, start)
+        .split('\n')
+        .slice(line - 1)
+        .some(isNoLonger));
   return isWhole ? text : text.slice(0, start);
 }
 

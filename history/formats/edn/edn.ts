@@ -71,6 +71,7 @@ export class EdnParser extends FormsParser<Edn> {
     }
     const unused = others && this.#unusedFields(op, new FieldLookup(others), keyName);
     const made = this.#opMaker.createOp(op);
+    if (unused !== undefined) facts.addUnused(unused, made.type !== 'invoke');
     if (made.type === 'ok' && unused !== undefined) facts.addAnswer(made.f, made.value != null, unused);
     this.#opSorter.push(made, parseIndex(op.index), parseMoment(op.time), line);
   }
@@ -79,9 +80,7 @@ export class EdnParser extends FormsParser<Edn> {
   #unusedFields(op: OpForm, others: FieldLookup, keyName: string | undefined): readonly RecordField[] {
     if (keyName === 'key' && op.key === undefined) others.key('key');
     if (op.value === undefined && !this.#assigned.hasResult) others.value(assignValue(op.type));
-    const unused = others.fields().reverse();
-    this.options.facts.addUnused(unused);
-    return unused;
+    return others.fields().reverse();
   }
 
   protected finish(): void {
