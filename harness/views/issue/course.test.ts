@@ -48,6 +48,6 @@ test('a read should have found the last write before it, also if the proof cites
   const file = join(folder, 'writes.jsonl');
   writeFileSync(file, ops.map((op, index) => `${JSON.stringify({ index, time: index, ...op })}\n`).join(''));
 
-  expect(unprovenLastWrite(courseOf(file, [8, 0]))?.value).toBe('last');
+  expect(unprovenLastWrite(courseOf(file, [8, 0]))?.invocation.value).toBe('last');
   expect(unprovenLastWrite(courseOf(file, [8, 2]))).toBeUndefined();
 });

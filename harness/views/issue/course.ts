@@ -33,13 +33,15 @@ export const nodeOf = ({ invocation, completion }: Operation): string | undefine
   completion?.node ?? invocation.node;
 
 /** Returns the write that last set the failing operation's key before it began, if the proof does without that write. */
-export function unprovenLastWrite({ operations, proof }: Course): Op | undefined {
-  const failing = proof[0]!.invocation;
+export function unprovenLastWrite({ operations, proof }: Course): Operation | undefined {
+  const failing = proof[0]?.invocation;
+  if (failing === undefined) return undefined;
+
   const last = operations
     .filter(({ invocation }) => invocation.key === failing.key && !isRead(invocation as Invocation))
     .findLast(({ completion }) => completion?.type === 'ok' && completion.index < failing.index);
   return last !== undefined && !proof.includes(last) && ['put', 'write'].includes(last.invocation.f)
-    ? last.invocation
+    ? last
     : undefined;
 }
 

@@ -108,7 +108,7 @@ export async function issueText(original: RunFolder): Promise<string> {
     ...section(
       'Where to look',
       causeLines.length > 0 &&
-        `The test repeated ${why ? 'this run' : 'a longer run with this failure, whose times differ,'} with variations, and found this. It may be a cause or a consequence.`,
+        `The test analyzed ${why ? 'this run' : 'a longer run with this failure, whose times differ,'} and found this. It may be a cause or a consequence.`,
       causeLines.length > 0 && codeBlock('text', causeLines),
     ),
   ].join('\n\n');
@@ -198,13 +198,15 @@ function expectationOf(checker: string, checks: RunVerdict['checks'], course: Co
     key!.counterexample!.more || operations.length > proof.length
       ? ', unless another write had changed it'
       : '';
-  const last = unprovenLastWrite(course);
+  const last = unprovenLastWrite(course)?.invocation;
   const value = last ? `${formatValue(last.value ?? null)} of op ${last.index}` : states.join(' or ');
   return `${general} Op ${failing.invocation.index} should have found the value ${value}${more}. An error would have been correct too.`;
 }
 
-function resultParagraphs({ proof }: Course, summary: string): readonly string[] {
+function resultParagraphs(course: Course, summary: string): readonly string[] {
+  const { proof } = course;
   const lines = proof
+    .concat(unprovenLastWrite(course) ?? [])
     .toSorted((a, b) => a.invocation.index - b.invocation.index)
     .flatMap((operation) => {
       const { invocation, completion } = operation;

@@ -84,3 +84,12 @@ test('transactions in sequence are sent whole, and a promotion is a command', as
   expect(steps).toMatch(/^psql .*\n +select 1;\n +select 2;[^]*^on n2 .*pg_ctl promote[^]*select 4;/m);
   expect(steps).not.toMatch(/send |BY HAND/);
 });
+
+test.each([
+  [3.5e6, '0.004 s: pause n2'],
+  [6e6, '0.003 s to 0.006 s: setting up pause n2'],
+])('a fault that takes effect at %d ns precedes a request of 4 ms as "%s"', async (time, title) => {
+  const pause = { name: 'pause', description: 'n2', targets: ['n2'], index: 3, from: 3e6, started: { time } };
+  const steps = await stepsOf([[4, 5]], [pause as unknown as Fault]);
+  expect(steps).toMatch(new RegExp(`== ${title}'[^]*select 4;`));
+});

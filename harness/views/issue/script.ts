@@ -368,7 +368,14 @@ export class ScriptWriter {
       ...(moment === undefined ? [] : [`at the moment ${JSON.stringify(moment)}`]),
       ...lostData(fault),
     ].join('; ');
-    const said = this.#say(`${formatNsAsSeconds(start)}: ${title}`);
+    // A fault takes a moment to set up. Requests of that moment follow it here, and may meet it this time.
+    const isOvertaken = this.#sources.course.operations.some(
+      ({ invocation }) => invocation.index > index && invocation.time < start,
+    );
+    const times = isOvertaken ? [fault.from, start] : [start];
+    const said = this.#say(
+      `${times.map((time) => formatNsAsSeconds(time)).join(' to ')}: ${isOvertaken ? 'setting up ' : ''}${title}`,
+    );
     if (name === 'do') return [step(start, index, [said, ...this.#actionLines(fault)])];
 
     const script = this.#scriptNamed(name === 'procedure' ? fault.description : undefined);
