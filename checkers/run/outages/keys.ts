@@ -9,10 +9,19 @@ export const NEIGHBORS = 16;
 /** The probability with which a run may show a key as failing by chance. */
 export const MAX_CHANCE = 1e-5;
 
+/** A write without a key has no waits, and one that has not ended has no outcome. */
+interface Entry {
+  readonly waits: Waits | undefined;
+  outcome: Outcome | undefined;
+}
+
 export class KeyWaits {
   readonly byKey = new Map<string, Waits>();
-  /** By the position of each write. A write without a key has none, and one that has not ended has no outcome. */
-  readonly #writes: { readonly waits: Waits | undefined; outcome: Outcome | undefined }[] = [];
+  /** Only open and failed writes have a place, so that memory does not grow with the successes. */
+  readonly #places = new Map<Write, { readonly window: readonly Entry[]; readonly at: number }>();
+  /** Each `NEIGHBORS` consecutive writes share a window, which also has as many before them and after them. */
+  #window: Entry[] = [];
+  #previousWindow: Entry[] = [];
   readonly #notableWait: number;
   #failureCount = 0;
 
@@ -23,25 +32,38 @@ export class KeyWaits {
   invoke(write: Write, key: string | undefined): void {
     const waits =
       key === undefined ? undefined : this.byKey.getOrInsertComputed(key, () => new Waits(this.#notableWait));
-    this.#writes[write.position] = { waits, outcome: undefined };
+    if (write.position % NEIGHBORS === 0) {
+      this.#previousWindow = this.#window;
+      this.#window = this.#window.slice(-NEIGHBORS);
+    }
+    const entry = { waits, outcome: undefined };
+    this.#previousWindow.push(entry);
+    this.#places.set(write, { window: this.#window, at: this.#window.push(entry) - 1 });
     waits?.invoke(write);
   }
 
   complete(write: Write, time: number, outcome: Outcome): void {
-    const entry = this.#writes[write.position]!;
+    const { window, at } = this.#places.get(write)!;
+    const entry = window[at]!;
     entry.outcome = outcome;
     entry.waits?.complete(write, time, outcome);
-    if (outcome === 'failed') this.#failureCount++;
+    if (outcome === 'failed') return void this.#failureCount++;
+
+    this.#places.delete(write);
+    // A gap without a failure is never an outage of the key (`excludeChance`).
+    const gaps = entry.waits?.pastGaps;
+    if (gaps?.at(-1)?.some(({ isFailure }) => isFailure) === false) gaps.pop();
   }
 
   /** Returns whether these writes of one key would hardly all have failed, had it fared as the other keys did at those times. */
   excludeChance(failures: readonly Write[]): boolean {
     // Any failure of the run could have begun such a series, apart from the later ones of this series.
     let chance = this.#failureCount - failures.length + 1;
-    for (const { position } of failures) {
-      const own = this.#writes[position]!.waits;
-      const others = this.#writes
-        .slice(Math.max(0, position - NEIGHBORS), position + NEIGHBORS + 1)
+    for (const write of failures) {
+      const { window, at } = this.#places.get(write)!;
+      const own = window[at]!.waits;
+      const others = window
+        .slice(Math.max(0, at - NEIGHBORS), at + NEIGHBORS + 1)
         .filter(({ waits, outcome }) => waits !== own && (outcome === 'served' || outcome === 'failed'));
       // The write itself is counted, so that few neighbors are little evidence.
       chance *= (others.filter(({ outcome }) => outcome === 'failed').length + 1) / (others.length + 1);
