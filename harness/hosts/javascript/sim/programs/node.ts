@@ -140,10 +140,13 @@ export class SimProgramNode implements WatchedNode {
   }
 
   hintsFor(errors: string): readonly string[] {
+    // npm runs a script in the folder of its package, even without `cwd`.
+    const startsEmpty =
+      this.program.lacksWorkingDirectory === true && this.launch?.packageFolder === undefined;
     return [
-      ...(this.program.lacksWorkingDirectory === true ? workingDirectoryHint(errors) : []),
+      ...(startsEmpty ? workingDirectoryHint(errors) : []),
       ...(this.kind === undefined ? [] : localhostHint(errors)),
-      ...(this.program.missesEnvFile === true ? envFileHint(errors) : []),
+      ...(startsEmpty && this.program.missesEnvFile === true ? envFileHint(errors) : []),
     ];
   }
 

@@ -135,6 +135,22 @@ test.each([
   expect(output.includes('set `cwd: .`')).toBe(isSuggested);
 });
 
+test.each(['process.env.A.trim();', "process.loadEnvFile('absent');"])(
+  'a failed `npm start` does not suggest `cwd`, since npm sets it: %s',
+  async (server) => {
+    const { run } = project({
+      '.env': 'A=1',
+      'package.json': '{ "scripts": { "start": "node server.mjs" } }',
+      'server.mjs': server,
+      'plan.yaml': PLAN.replace('  cwd: .\n', ''),
+    });
+    const { output } = await run('system.command=npm start');
+
+    expect(output).toContain('n1 failed to start');
+    expect(output).not.toContain('set `cwd: .`');
+  },
+);
+
 describe("the checks read a program's output", () => {
   test('to quote the exception behind a status 500', async () => {
     const { run } = project({
