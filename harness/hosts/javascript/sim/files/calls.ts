@@ -155,6 +155,7 @@ export class FileCalls {
       const { tree } = this.volume;
       const { inode: folder } = this.#existing(path, true);
       if (folder.kind !== 'folder') fail('ENOTDIR');
+      this.credentials.checkFolder(folder, 'list');
       return tree.list(folder).flatMap((name) => {
         const inode = tree.entry(folder, name);
         return inode === undefined ? [] : [[name, inode] as const];
@@ -244,7 +245,9 @@ export class FileCalls {
   changeFolder(path: string): void {
     this.cwd = systemCall('chdir', [this.cwd, path], () => {
       const place = this.#existing(path, true);
-      return place.inode.kind === 'folder' ? place.path : fail('ENOTDIR');
+      if (place.inode.kind !== 'folder') fail('ENOTDIR');
+      this.credentials.checkFolder(place.inode, 'search');
+      return place.path;
     });
   }
 
@@ -289,7 +292,7 @@ export class FileCalls {
 
   /** `places` are the names that will change. */
   #changing(...places: readonly Place[]): Volume {
-    for (const { folder } of places) this.credentials.checkFolder(folder);
+    for (const { folder } of places) this.credentials.checkFolder(folder, 'change');
     return this.isOver ? fail('EIO') : this.volume;
   }
 
@@ -298,7 +301,9 @@ export class FileCalls {
   }
 
   #locate(path: string, follows: boolean): Place {
-    const place = this.volume.tree.locate(path, this.cwd, follows);
+    const place = this.volume.tree.locate(path, this.cwd, follows, (folder) =>
+      this.credentials.checkFolder(folder, 'search'),
+    );
     this.volume.hasMissedFile ||= place.inode === undefined;
     return place;
   }

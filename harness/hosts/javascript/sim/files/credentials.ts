@@ -16,6 +16,7 @@ interface Owned {
 export const MACHINE_USER: Owner = { uid: process.geteuid?.() ?? 0, gid: process.getegid?.() ?? 0 };
 const MACHINE_GROUPS = process.getgroups?.() ?? [];
 const IS_WINDOWS = process.platform === 'win32';
+const FOLDER_BITS = { search: 0o1, change: 0o3, list: 0o4 };
 
 export class Credentials {
   readonly real = { ...MACHINE_USER };
@@ -43,9 +44,9 @@ export class Credentials {
     if (wanted & ~allowed) fail('EACCES');
   }
 
-  /** Call before adding or removing an entry. Faultline's user always may, as in the copy of a project on other hosts. */
-  checkFolder(folder: Owned): void {
-    if (this.effective.uid !== MACHINE_USER.uid) this.checkAccess(folder, 0o3);
+  /** Faultline's user may use every folder, as in the copy of a project on other hosts. */
+  checkFolder(folder: Owned, use: keyof typeof FOLDER_BITS): void {
+    if (this.effective.uid !== MACHINE_USER.uid) this.checkAccess(folder, FOLDER_BITS[use]);
   }
 
   /** Call before changing the mode of a file, or its owner to `next`. */

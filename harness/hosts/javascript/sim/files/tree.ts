@@ -49,8 +49,11 @@ export class FileTree {
     return new Inode(kind, ++this.#lastNumber, mode, time);
   }
 
-  /** With `follows`, a link at the end of the path is followed too. Fails unless the folder of the last name exists. */
-  locate(path: string, cwd: string, follows: boolean): Place {
+  /**
+   * With `follows`, a link at the end of the path is followed too. Fails unless the folder of the last name exists. `onSearch` gets each
+   * folder in which a name is looked up, which for a relative path excludes those above `cwd`.
+   */
+  locate(path: string, cwd: string, follows: boolean, onSearch?: (folder: Inode) => void): Place {
     if (path === '') fail('ENOENT');
 
     // Windows removes `..` from the text of a path, and other systems go up from where a link has led.
@@ -58,9 +61,11 @@ export class FileTree {
     const trail: { readonly name: string; readonly inode: Inode }[] = [];
     const pathTo = (...last: string[]): string => join(...trail.map(({ name }) => name), ...last);
     let needsFolder = path.endsWith(sep) || path.endsWith('/');
+    const firstSearch = onSearch === undefined || isAbsolute(path) ? 0 : namesOf(cwd).length;
 
-    for (let links = 0; ;) {
+    for (let links = 0, step = 0; ; step++) {
       const folder = trail.at(-1)?.inode ?? this.top;
+      if (step >= firstSearch) onSearch?.(folder);
       const name = this.#spelling(folder, pending.shift()!);
       const isLast = pending.length === 0;
       if (name === '.' || name === '..') {

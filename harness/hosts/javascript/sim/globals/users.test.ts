@@ -15,6 +15,10 @@ test.runIf(process.platform === 'linux')('a node changes its user and groups as 
     fs.chmodSync('.', 0o755);
     fs.mkdirSync('given');
     fs.writeFileSync('private', '', { mode: 0o640 });
+    fs.mkdirSync('closed/open', { recursive: true });
+    fs.writeFileSync('closed/open/file', 'text');
+    fs.symlinkSync('closed/open/file', 'link');
+    fs.chmodSync('closed', 0o700);
     for (const call of [
       ids,
       () => process.setuid('no such user'), () => process.setgid({}), () => process.setgid(-1), () => process.setgroups(['no such group']),
@@ -25,6 +29,8 @@ test.runIf(process.platform === 'linux')('a node changes its user and groups as 
       () => process.setuid(4242), ids, () => os.userInfo().uid, () => process.seteuid(0), () => process.setgroups([]),
       () => fs.readFileSync('private', 'utf8'), () => fs.writeFileSync('new', ''), () => fs.chmodSync('private', 0o644), () => fs.unlinkSync('private'),
       () => fs.writeFileSync('given/new', ''), () => ownerOf('given/new'), () => fs.chownSync('given/new', -1, 9), () => fs.chownSync('given/new', 0, 9),
+      () => fs.readFileSync('closed/open/file', 'utf8'), () => fs.readFileSync('link', 'utf8'), () => fs.statSync('closed/absent'), () => fs.statSync('closed').mode,
+      () => fs.existsSync('closed/open'), () => fs.readdirSync('closed'), () => process.chdir('closed'),
     ]) attempt(call);
     // The server that follows needs a folder in which it may write.
     process.chdir('given');`);
