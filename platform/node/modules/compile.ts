@@ -23,13 +23,16 @@ export interface ModuleScope {
   readonly __importMeta: object;
   /** Performs a static import without waiting. */
   readonly __importNow: (specifier: string) => unknown;
-  /** Performs a dynamic import of a CommonJS file. */
-  readonly __importLater: (specifier: string) => Promise<unknown>;
+  /** Performs a dynamic import that jiti has not translated: one in a CommonJS file, or one with options. */
+  readonly __importLater: (specifier: string, options?: ImportCallOptions) => Promise<unknown>;
   readonly jitiImport: (specifier: string) => Promise<unknown>;
   readonly jitiESMResolve: (specifier: string) => string;
 }
 
-export interface CompiledModule extends Pick<Translation, 'usedImports' | 'guessesFields'> {
+export interface CompiledModule extends Pick<
+  Translation,
+  'usedImports' | 'importAttributes' | 'guessesFields'
+> {
   readonly file: string;
   readonly url: string;
   readonly isCommonJs: boolean;
@@ -56,8 +59,10 @@ const TYPESCRIPT_FILE = /\.[cm]?tsx?$/;
 const PARAMETERS =
   '{ exports, module, require, globalThis, global, process, __filename, __dirname, __importMeta, __importNow, __importLater, jitiImport, jitiESMResolve }';
 const STATIC_IMPORT = /\bawait jitiImport\(("[^"]+")\)/g;
-const LAZY_IMPORT = /(?:=> jitiImport|__importLater|\brequire)\(\s*(["'])([^"']+)\1\s*\)/g;
+const LAZY_IMPORT = /(?:=> jitiImport|__importLater|\brequire)\(\s*(["'])([^"']+)\1\s*[,)]/g;
 const DYNAMIC_IMPORT = /(?<![\w$#])import\b(?=\s*\()/g;
+/** Coverage and breakpoints find a script by its URL, and the inspector makes another one than `pathToFileURL` of a path with these. */
+const UNESCAPED_BY_INSPECTOR = /[[\]|~]/;
 
 const scriptTexts = new Map<string, string>();
 let jitiWithoutPaths: JitiPackage.Jiti | undefined;
@@ -105,16 +110,17 @@ export function compileModule(
   // An `await` is a syntax error in a static block, whereas a function would take `await (x)` for a call.
   const awaits =
     commonJs === undefined && /\bawait\b/.test(syncCode) && !isScript(`(class { static { ${syncCode}\n} })`);
-  const self =
-    commonJs === undefined && (settings?.format ?? 'module') === 'module' ? 'undefined' : 'exports';
-  const compile = <Run>(keyword: string, body: string): Run => {
-    // The inner function lets the module declare a name such as `require` itself.
-    const text = `((${PARAMETERS}) => (${keyword} function () { ${body}\n}).call(${self}))`;
+  const runsAsCommonJs = commonJs !== undefined || (settings?.format ?? 'module') !== 'module';
+  // As in Node.js, a stack has the path of a CommonJS script, which packages such as `bindings` compare with `__filename`.
+  const hasPath = commonJs !== undefined && (isLibrary || !UNESCAPED_BY_INSPECTOR.test(file));
+  const compile = <Result>(keyword: string, body: string): ((scope: ModuleScope) => Result) => {
+    // The inner function lets the module declare a name such as `require` itself. A call inside the text would be a frame of the file.
+    const text = `((${PARAMETERS}) => (${keyword} function () { ${body}\n}))`;
     if (hookedCode === undefined) scriptTexts.set(file, text);
-    return runInThisContext(isLibrary ? text : text + sourceMapComment(url, source), {
-      // Packages such as `bindings` compare the names in a stack with `__filename`.
-      filename: isLibrary && commonJs !== undefined ? file : url,
-    }) as Run;
+    const bind = runInThisContext(isLibrary ? text : text + sourceMapComment(url, source), {
+      filename: hasPath ? file : url,
+    }) as (scope: ModuleScope) => () => Result;
+    return (scope) => bind(scope).call(runsAsCommonJs ? scope.exports : undefined);
   };
   let evaluateAsync: CompiledModule['evaluateAsync'] | undefined;
 
@@ -129,13 +135,13 @@ export function compileModule(
     guessesDecorators: settings?.guessesDecorators === true,
     guessesFields: translation?.guessesFields === true,
     usedImports: isLibrary ? {} : (translation?.usedImports ?? {}),
+    importAttributes: translation?.importAttributes ?? {},
     mayReachRealGlobal:
       (commonJs !== undefined && !file.endsWith('.json')) || /\b(Function\(|eval\b)/.test(code),
     staticImports,
     lazyImports: [...code.matchAll(LAZY_IMPORT)].map(([, , specifier]) => specifier!),
-    evaluate: awaits ? undefined : compile<NonNullable<CompiledModule['evaluate']>>('', syncCode),
-    evaluateAsync: (scope) =>
-      (evaluateAsync ??= compile<CompiledModule['evaluateAsync']>('async', code))(scope),
+    evaluate: awaits ? undefined : compile<undefined>('', syncCode),
+    evaluateAsync: (scope) => (evaluateAsync ??= compile<Promise<void>>('async', code))(scope),
     resolve,
     resolveRequired: requireResolver(file, isLibrary ? undefined : resolve),
   };

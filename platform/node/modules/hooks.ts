@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import {
   isBuiltin,
   stripTypeScriptTypes,
+  type ImportAttributes,
   type LoadFnOutput,
   type LoadHookContext,
   type RegisterHooksOptions,
@@ -39,6 +40,7 @@ export interface Request {
   /** Undefined for the entry. */
   readonly importer: string | undefined;
   readonly kind: 'import' | 'require';
+  readonly attributes?: ImportAttributes | undefined;
   /** Resolves without hooks. */
   readonly resolve: (specifier: string, importer: string | undefined) => string;
 }
@@ -84,10 +86,14 @@ export class ModuleHooks {
   };
 
   /** Returns a file, or the name of a built-in module. With `loads`, the hooks also get to supply its code. */
-  resolve(hooks: HookList, { specifier, importer, kind, resolve }: Request, loads: boolean): string {
+  resolve(
+    hooks: HookList,
+    { specifier, importer, kind, attributes, resolve }: Request,
+    loads: boolean,
+  ): string {
     const conditions = ['node', kind, 'module-sync', 'node-addons'];
-    const importAttributes = kind === 'import' ? {} : undefined;
-    const { url, format } = runChain(
+    const importAttributes = kind === 'import' ? { ...attributes } : undefined;
+    const resolved = runChain(
       'resolve',
       hooks.map((one) => one.resolve),
       specifier,
@@ -103,9 +109,13 @@ export class ModuleHooks {
       },
     );
 
-    const target = this.#targetOf(url);
+    const target = this.#targetOf(resolved.url);
     if (loads && !this.code.has(target) && !this.#host.isLoaded(target)) {
-      const context = { format, conditions, importAttributes } as LoadHookContext;
+      const context = {
+        format: resolved.format,
+        conditions,
+        importAttributes: resolved.importAttributes ?? importAttributes,
+      } as LoadHookContext;
       this.code.set(target, this.#load(hooks, target, context));
     }
     return target;

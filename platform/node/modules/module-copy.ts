@@ -1,5 +1,5 @@
 /** One evaluation of a module graph. A *copy* has fresh variables in every module that is not shared, as a new process would. */
-import { isBuiltin } from 'node:module';
+import { isBuiltin, type ImportAttributes } from 'node:module';
 import { dirname, isAbsolute, resolve as resolvePath } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { formatPath } from '../../text/paths.ts';
@@ -312,19 +312,24 @@ export class ModuleCopy {
 
   #scopeOf(module: CommonJsModule, compiled: CompiledModule, importers: readonly string[]): ModuleScope {
     this.#context.onCopied?.(compiled);
-    const { file, url } = compiled;
+    const { file, url, importAttributes } = compiled;
     const { global, process } = this.#context;
     const instance = this.#instances.get(file);
     if (instance?.module === module) instance.compiled = compiled;
 
     // Node.js links the static imports of an ES module before any of them runs, and so before a hook that they register.
     const linkedWith = this.#linkedWith.get(file) ?? this.#hooks.current;
-    const resolve = (given: string, loads = true): string => {
+    const resolve = (given: string, loads = true, attributes?: ImportAttributes): string => {
       const specifier = String(given);
       const isStatic = compiled.format === 'module' && compiled.staticImports.includes(specifier);
       const hooks = isStatic && loads ? linkedWith : this.#hooks.current;
       const find = (name: string): string => this.#resolve(name, file, compiled.resolve);
-      const target = this.#link(hooks, { specifier, importer: file, kind: 'import' }, find, loads);
+      const target = this.#link(
+        hooks,
+        { specifier, importer: file, kind: 'import', attributes },
+        find,
+        loads,
+      );
       if (loads) this.#linkedWith.getOrInsert(target, hooks);
       return target;
     };
@@ -332,8 +337,12 @@ export class ModuleCopy {
       const target = resolve(specifier, false);
       return isBuiltin(target) ? target.replace(/^(node:)?/, 'node:') : urlOf(target);
     };
-    const importLater = async (specifier: string, waiting?: readonly string[]): Promise<Exports> => {
-      const target = resolve(specifier);
+    const importLater = async (
+      specifier: string,
+      attributes: ImportAttributes | undefined,
+      waiting?: readonly string[],
+    ): Promise<Exports> => {
+      const target = resolve(specifier, true, attributes);
       return this.#viewFrom(compiled, specifier, target, await this.load(target, waiting));
     };
 
@@ -351,11 +360,12 @@ export class ModuleCopy {
       __dirname: folder,
       __importMeta: { url, filename: file, dirname: folder, main: file === this.#main, resolve: resolveUrl },
       __importNow: (specifier) => {
-        const target = resolve(specifier);
+        const target = resolve(specifier, true, importAttributes[specifier]);
         return this.#viewFrom(compiled, specifier, target, this.importNow(target));
       },
-      __importLater: async (specifier) => importLater(await Promise.resolve(specifier)),
-      jitiImport: (specifier) => importLater(specifier, importers),
+      __importLater: async (specifier, options) =>
+        importLater(await Promise.resolve(specifier), options?.with),
+      jitiImport: (specifier) => importLater(specifier, importAttributes[specifier], importers),
       jitiESMResolve: resolveUrl,
     };
   }

@@ -4,7 +4,7 @@
  */
 import { createHash, randomUUID } from 'node:crypto';
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { SourceMap, type SourceMapPayload, type SourceMapping } from 'node:module';
+import { SourceMap, type ImportAttributes, type SourceMapPayload, type SourceMapping } from 'node:module';
 import { basename, join } from 'node:path';
 import type { Jiti } from 'jiti';
 import { formatPath } from '../../text/paths.ts';
@@ -19,6 +19,8 @@ export interface Translation {
   readonly code: string;
   /** By specifier: the imported names whose values the code uses. */
   readonly usedImports: { readonly [specifier: string]: readonly string[] };
+  /** By specifier: the attributes of the static imports that have any. */
+  readonly importAttributes: { readonly [specifier: string]: ImportAttributes };
   /** The other files whose types have gone into the code. */
   readonly dependencies: readonly string[];
   /** The imports that were dropped from the code, or not followed, because they named no module. */
@@ -55,7 +57,7 @@ interface Babel {
 }
 
 /** Raise this when a change here, or an upgrade of jiti or SWC, changes what is produced. */
-const CACHE_VERSION = 5;
+const CACHE_VERSION = 6;
 const SYNTAX_ERROR = /^exports\.__JITI_ERROR__ = (.*)/;
 /** Babel calls an anonymous default export `_default`. A getter leaves that name in stack traces, and so in signatures. */
 const DEFAULT_NAMING = `
@@ -96,6 +98,7 @@ export function translate(
 
     const map = stripped && new SourceMap(JSON.parse(stripped.map) as SourceMapPayload);
     const usedImports: Record<string, string[]> = {};
+    const importAttributes: Record<string, ImportAttributes> = {};
     const { stackTraceLimit, prepareStackTrace } = Error;
     const code = jiti.transform({
       source: stripped?.code ?? typed,
@@ -105,6 +108,7 @@ export function translate(
       babel: {
         plugins: [
           collectImports(usedImports, classes !== undefined),
+          keepAttributes(importAttributes),
           renameImportMeta,
           keepUsing,
           ...(map ? [restoreLines(map)] : []),
@@ -119,7 +123,14 @@ export function translate(
       const { files, missingImports } = declarations;
       const dependencies = files.filter((other) => other !== file);
       const naming = /\b_default\b/.test(code) && !/\b_default\b/.test(source) ? DEFAULT_NAMING : '';
-      return { code: code + naming, usedImports, dependencies, missingImports, guessesFields };
+      return {
+        code: code + naming,
+        usedImports,
+        importAttributes,
+        dependencies,
+        missingImports,
+        guessesFields,
+      };
     }
     const { message, line, column } = JSON.parse(error) as { message: string } & Position;
     return fail(message, (map && sourceLineOf(map, { line, column })) ?? line);
@@ -153,6 +164,28 @@ function collectImports(found: Record<string, string[]>, isTypeScript: boolean):
     }
   };
   return () => ({ visitor: { Program } });
+}
+
+/** jiti drops the attributes of an import. Those of a static one go to `found`, and a dynamic one that has options bypasses jiti. */
+function keepAttributes(found: Record<string, ImportAttributes>): (babel: Babel) => object {
+  type Name = { readonly name?: string; readonly value: string };
+  const visit = (node: SyntaxNode): void => {
+    const { source, attributes, callee } = node as SyntaxNode & {
+      readonly source: Name;
+      readonly attributes?: readonly { readonly key: Name; readonly value: Name }[];
+      readonly callee?: SyntaxNode;
+    };
+    if (/^(Import|Export)/.test(node.type) && attributes?.length)
+      found[source.value] = Object.fromEntries(
+        attributes.map(({ key, value }) => [key.name ?? key.value, value.value]),
+      );
+    if (callee?.type === 'Import' && (node['arguments'] as unknown[]).length > 1)
+      Object.assign(callee, { type: 'Identifier', name: '__importLater' });
+  };
+  return ({ types }) => ({
+    visitor: {},
+    pre: ({ ast }: { readonly ast: SyntaxNode }) => types.traverseFast(ast, visit),
+  });
 }
 
 /** jiti replaces only the common members of `import.meta`. */

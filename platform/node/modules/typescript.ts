@@ -205,6 +205,7 @@ export function stripTypes(
       module: { type },
       jsc: {
         target: 'es2022',
+        experimental: { keepImportAssertions: true },
         parser: { syntax: 'typescript', decorators: true, tsx: file.endsWith('x') },
         transform: {
           ...classes,
