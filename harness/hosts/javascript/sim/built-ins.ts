@@ -149,9 +149,9 @@ const NAMES: { readonly [owner: string]: { readonly [treatment in Treatment]?: s
   },
   'node:module': {
     pure: `_findPath _initPaths _nodeModulePaths _pathCache _preloadModules _readPackage _resolveFilename _resolveLookupPaths
-      _stat builtinModules constants findPackageJSON findSourceMap flushCompileCache getCompileCacheDir getSourceMapsSupport
-      globalPaths isBuiltin runMain setSourceMapsSupport SourceMap stripTypeScriptTypes wrap wrapper`,
-    replaced: `_load enableCompileCache register registerHooks syncBuiltinESMExports`,
+      _stat builtinModules constants findPackageJSON findSourceMap flushCompileCache getCompileCacheDir
+      globalPaths isBuiltin runMain SourceMap stripTypeScriptTypes wrap wrapper`,
+    replaced: `_load enableCompileCache getSourceMapsSupport register registerHooks setSourceMapsSupport syncBuiltinESMExports`,
     derived: `_cache _extensions createRequire Module`,
   },
   'node:net': {
@@ -178,14 +178,14 @@ const NAMES: { readonly [owner: string]: { readonly [treatment in Treatment]?: s
     pure: `_eval _exiting _preload_modules _print_eval
       _startProfilerIdleNotifier _stopProfilerIdleNotifier _tickCallback
       allowedNodeEnvironmentFlags arch argv0 config constrainedMemory debugPort domain execPath features
-      moduleLoadList platform ref release sourceMapsEnabled unref version versions`,
+      moduleLoadList platform ref release unref version versions`,
     replaced: `_getActiveHandles _getActiveRequests _rawDebug abort availableMemory binding chdir cpuUsage cwd dlopen exit
       getActiveResourcesInfo getBuiltinModule getegid geteuid getgid getgroups getuid
       hasUncaughtExceptionCaptureCallback hrtime initgroups kill loadEnvFile
       memoryUsage nextTick openStdin reallyExit resourceUsage setegid seteuid setgid setgroups setSourceMapsEnabled setuid
       setUncaughtExceptionCaptureCallback threadCpuUsage umask uptime`,
     derived: `_events _eventsCount _fatalException _maxListeners argv channel connected disconnect emitWarning env execArgv exitCode
-      finalization mainModule pid ppid report send stderr stdin stdout title`,
+      finalization mainModule pid ppid report send sourceMapsEnabled stderr stdin stdout title`,
     refused: `_debugEnd _debugProcess _kill _linkedBinding addUncaughtExceptionCaptureCallback execve`,
   },
   'node:punycode': {
@@ -235,8 +235,9 @@ const NAMES: { readonly [owner: string]: { readonly [treatment in Treatment]?: s
   },
   'node:tls': {
     pure: `checkServerIdentity convertALPNProtocols
-      createSecureContext getCACertificates getCertificateCompressionAlgorithms getCiphers
+      createSecureContext getCertificateCompressionAlgorithms getCiphers
       rootCertificates SecureContext setDefaultCACertificates`,
+    replaced: `getCACertificates`,
     derived: `createServer Server TLSSocket`,
     refused: `connect`,
   },

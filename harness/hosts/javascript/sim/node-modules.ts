@@ -10,7 +10,7 @@ import { standInFor, standInOnRealHost } from './addons.ts';
 import { bindFileModules } from './bound-modules.ts';
 import { unlessMissing } from './files/errors.ts';
 import { beforeBuiltIn, withoutTests } from './globals/built-in-modules.ts';
-import { Patches, usePatches } from './globals/patches.ts';
+import { usePatchesOf } from './globals/patches.ts';
 import { isLoadingOutside } from './globals/realm.ts';
 import { currentNode, runAsHarness, type RunningNode } from './guard.ts';
 import { refuseAnywhere } from './loading.ts';
@@ -78,17 +78,17 @@ export function copyModulesForNode(
 
 /** Prepares for the patches of built-in objects that a module's top level may make. */
 function beforeTopLevel(node: RunningNode, file: string, mayPatch: boolean): void {
-  node.patches ??= new Patches((name) => node.escapes.add(`patch ${name}`));
-  usePatches(node.patches);
-  node.patches.noteSource(file, compiledTextOf(file) ?? '');
-  if (mayPatch) node.patches.expectPatches();
+  const patches = usePatchesOf(node);
+  patches.noteSource(file, compiledTextOf(file) ?? '');
+  if (mayPatch) patches.expectPatches();
 }
 
 /** Returns the text of a JSON file that the node has written. Code is compiled once for all nodes, so it cannot be changed. */
 function changedModule({ files }: RunningNode, file: string): string | undefined {
   if (file.endsWith('.json')) files.volume.existingData.noteRead(file);
   if (!files.volume.tree.hasChanges) return undefined;
-  const inode = unlessMissing(() => files.inodeOf(file, 'stat'));
+  // Permissions are not checked, because Node.js reads static imports before any module can change the user.
+  const inode = unlessMissing(() => files.volume.tree.locate(file, files.cwd, true).inode);
   if (inode?.kind !== 'file' || inode.source === file || (inode.source && isSameFile(inode.source, file)))
     return undefined;
   return file.endsWith('.json')

@@ -15,6 +15,7 @@ import { replaceClocks, replaceDateFormats, replaceEventTimes } from './clocks.t
 import { replaceContexts } from './contexts.ts';
 import { watchForContinuations } from './continuations.ts';
 import { replaceKeyEncryption } from './encrypted-keys.ts';
+import { replaceFlagReaders } from './flags.ts';
 import { replaceKeyGeneration } from './keys.ts';
 import { replaceLifetimes } from './lifetimes.ts';
 import { replaceListeners } from './listeners.ts';
@@ -86,6 +87,7 @@ function replaceOnce(): void {
   replaceDateFormats(globalThis);
   replaceContexts();
   replaceSurroundings();
+  replaceFlagReaders();
   replaceSubscriptions();
   replaceEventTimes();
   replaceUserTiming();

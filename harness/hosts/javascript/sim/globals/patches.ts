@@ -83,6 +83,16 @@ export function usePatches(next: Patches | undefined): Patches | undefined {
   return previous;
 }
 
+/** Puts the patches of a node in use. It has none before the first call. */
+export function usePatchesOf(node: {
+  patches?: Patches | undefined;
+  readonly escapes: { add(escape: `patch ${string}`): unknown };
+}): Patches {
+  node.patches ??= new Patches((name) => node.escapes.add(`patch ${name}`));
+  usePatches(node.patches);
+  return node.patches;
+}
+
 function endTurn(patches: Patches): void {
   for (const source of patches.newSources.splice(0)) {
     if (source.watchedCount !== countWatched())

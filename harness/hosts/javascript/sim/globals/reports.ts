@@ -101,7 +101,10 @@ class Reporter {
     return name;
   }
 
-  /** What the machine and the build of Node.js determine is real. A node has no native stack, handles or threads. */
+  /**
+   * Facts about the machine and the Node.js binary, such as versions, are copied from a report of the real process. The lists of native
+   * frames, handles and threads are empty, because a node has none.
+   */
   describe(
     event: string,
     trigger: string,

@@ -6,6 +6,7 @@ import util from 'node:util';
 import v8 from 'node:v8';
 import workerThreads from 'node:worker_threads';
 import { currentNode, type RunningNode } from '../guard.ts';
+import { heapLimitOf } from './flags.ts';
 import { perNode } from './realm.ts';
 import { replace } from './replace.ts';
 
@@ -19,6 +20,7 @@ const MEMORY = {
   arrayBuffers: MIB,
 };
 const FREE_BYTES = 1024 * MIB;
+const HEAP_LIMIT_MIB = (FREE_BYTES + MEMORY.heapUsed) / MIB;
 /** Code that divides by the sum of a processor's times must not get `NaN`. */
 const IDLE_MS_AT_START = 1000;
 const IS_WINDOWS = process.platform === 'win32';
@@ -56,7 +58,6 @@ export function replaceSurroundings(): void {
   replace(workerThreads, 'getEnvironmentData', (node, [key]) => environmentDataOf(node).get(key));
   replace(os, 'setPriority', (node, args) => void (priorityOf(node).value = args.at(-1)));
   replace(os, 'getPriority', (node) => priorityOf(node).value);
-  replace(process, 'setSourceMapsEnabled', () => undefined);
 
   replaceResourceUse();
   replaceTerminal();
@@ -70,15 +71,18 @@ function replaceResourceUse(): void {
   replace(os, 'freemem', () => Math.min(FREE_BYTES, os.totalmem()));
   for (const name of ['cpuUsage', 'threadCpuUsage', 'resourceUsage'])
     replace(process, name, (_, __, original) => zeroed(original([]) as object));
-  replace(v8, 'getHeapStatistics', (_, __, original) => ({
-    ...zeroed(original() as object),
-    total_heap_size: MEMORY.heapTotal,
-    total_physical_size: MEMORY.heapTotal,
-    used_heap_size: MEMORY.heapUsed,
-    external_memory: MEMORY.external,
-    total_available_size: FREE_BYTES,
-    heap_size_limit: FREE_BYTES + MEMORY.heapUsed,
-  }));
+  replace(v8, 'getHeapStatistics', (node, _, original) => {
+    const limit = (heapLimitOf(node) ?? HEAP_LIMIT_MIB) * MIB;
+    return {
+      ...zeroed(original() as object),
+      total_heap_size: MEMORY.heapTotal,
+      total_physical_size: MEMORY.heapTotal,
+      used_heap_size: MEMORY.heapUsed,
+      external_memory: MEMORY.external,
+      total_available_size: limit - MEMORY.heapUsed,
+      heap_size_limit: limit,
+    };
+  });
   replace(v8, 'getHeapSpaceStatistics', (_, __, original) =>
     (original() as v8.HeapSpaceInfo[]).map((space) => ({ ...zeroed(space), space_name: space.space_name })),
   );

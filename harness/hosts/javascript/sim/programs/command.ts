@@ -23,9 +23,9 @@ export interface NodeCommand {
 export type ParsedCommand = NodeCommand | { readonly problem: string; readonly advice?: string };
 
 const NODE = /(^|[\\/])node(js)?(\.exe)?$/i;
-/** These change only stack traces, TLS or what happens when memory runs out, turn on what the simulator always has, or have their effect in `globals/flags.ts`. */
+/** These have their effect in `globals/flags.ts`, turn on what the simulator always has, or only add diagnostics to the output. */
 const PLAIN_FLAG =
-  /^--(enable-source-maps|no-(warnings|deprecation)|trace-(warnings|deprecation|uncaught)|disable-warning=.+|max[-_](old|semi)[-_]space[-_]size(-percentage)?=\d+|heapsnapshot-near-heap-limit=\d+|report-on-fatalerror|experimental-(sqlite|(strip|transform)-types)|unhandled-rejections=(throw|strict)|use-(bundled|openssl|system)-ca|dns-result-order=(ipv[46]first|verbatim))$/;
+  /^--(enable-source-maps|stack[-_]trace[-_]limit=\d+|no-(warnings|deprecation)|trace-(warnings|deprecation|uncaught)|disable-warning=.+|max[-_](old|semi)[-_]space[-_]size(-percentage)?=\d+|heapsnapshot-near-heap-limit=\d+|report-on-fatalerror|experimental-(sqlite|(strip|transform)-types)|unhandled-rejections=(throw|strict)|use-(bundled|openssl|system)-ca|dns-result-order=(ipv[46]first|verbatim))$/;
 const FLAG_WITH_VALUE = /^(--env-file|--env-file-if-exists|--import|--require|-r|--loader)(?:=(.+))?$/;
 /** The simulator translates TypeScript itself. */
 const TYPESCRIPT_LOADER = /^tsx(\/(esm|cjs))?$/;

@@ -137,6 +137,38 @@ test('a hook of `--import` applies to the entry and its imports', () =>
     'app-inner.mjs': "export default '@@';",
   }));
 
+test('a hook gets the attributes of an import', () =>
+  expectSameOutput('node --import ./hooks.mjs app.mjs', {
+    'hooks.mjs': `import { registerHooks } from 'node:module';
+      registerHooks({
+        resolve(name, context, next) {
+          const resolved = next(name, context), { as } = context.importAttributes ?? {};
+          return as ? { ...resolved, importAttributes: { type: as } } : resolved;
+        },
+        load: (url, context, next) => url.endsWith('.txt')
+          ? { format: 'module', source: 'export default ' + JSON.stringify(context.importAttributes), shortCircuit: true }
+          : next(url, context),
+      });`,
+    'app.mjs': `import a from './a.txt' with { 'the size': '1', type: 'text' };
+      import { b, c } from './typed.mts';
+      import late from './late.cjs';
+      const { default: d } = await import('./d' + '.txt', { with: { as: 'changed' } });
+      console.log(JSON.stringify([a, b, (await c).default, d, (await late).default, (await import('./f.txt')).default])); ${SERVE}`,
+    'typed.mts': `export { default as b } from './b.txt' with { type: 'again' }; export class Typed {}
+      export const c: unknown = import('./c.txt', { with: { type: 'typed' } });`,
+    'late.cjs': "module.exports = import('./e.txt', { with: { type: 'late' } });",
+    ...Object.fromEntries([...'abcdef'].map((name) => [`${name}.txt`, ''])),
+  }));
+
+test('the frames of a stack name the files and lines that Node.js names', () =>
+  expectSameOutput('node main.js', {
+    'main.js': `globalThis.show = ({ stack }) => console.log(stack.match(/[^ (]*app-.*:\\d+(?=:)/g).join());
+      require('./app-a.cjs'); require('./app-b.mjs'); require('./app-c.cts');`,
+    'app-a.cjs': '\nshow(new Error());\n',
+    'app-b.mjs': 'export {};\nshow(new Error());\n',
+    'app-c.cts': '\nshow(new Error() as Error);\n',
+  }));
+
 test('the hooks of a loader of TypeScript are left out, and a virtual URL is refused', async () => {
   const { run } = project({
     'node_modules/tsx/api.mjs': `import { register, registerHooks } from 'node:module';
@@ -164,6 +196,39 @@ test('the flags for warnings, rejections and names', () =>
         setImmediate(() => Promise.reject(new Error('no')));`,
     },
   ));
+
+test.each([
+  '--stack-trace-limit=3 --enable-source-maps --max-old-space-size=100 --max-semi-space-size=10 --use-openssl-ca',
+  '--max-old-space-size-percentage=50 --max_semi_space_size=8 --use-system-ca',
+])('a program can read the effects of `%s`', (flags) =>
+  expectSameOutput(`node ${flags} main.js`, {
+    'main.js': `const Module = require('node:module');
+      const show = () => console.log(process.sourceMapsEnabled, Module.getSourceMapsSupport());
+      show();
+      process.setSourceMapsEnabled(!process.sourceMapsEnabled);
+      show();
+      Module.setSourceMapsSupport(true, { nodeModules: true });
+      show();
+      console.log(require('node:v8').getHeapStatistics().heap_size_limit, require('node:tls').getCACertificates().length);
+      setImmediate(() => console.log(Error.stackTraceLimit));`,
+  }),
+);
+
+test("a node's flags and settings do not reach another node", async () => {
+  const { run, log } = project({
+    'server.mjs': storeWith(
+      ATOMIC,
+      `console.log('seen', Error.stackTraceLimit, process.sourceMapsEnabled);
+      process.getBuiltinModule('node:module').setSourceMapsSupport(true);`,
+    ),
+    'n1.env': 'NODE_OPTIONS=--stack-trace-limit=3',
+    'n2.env': '',
+  });
+
+  await run('system.nodes=2', 'system.command=node --env-file={node}.env server.mjs', 'time=300ms');
+  expect(log('n1')).toContain('seen 3 false');
+  expect(log('n2')).toContain('seen 10 false');
+});
 
 const EARLY = { 'early.cjs': "console.log('early', process.env.NODE_OPTIONS);" };
 
