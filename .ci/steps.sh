@@ -109,9 +109,10 @@ races() {
 track_record() {
   npm run --silent track-record -- --only etcd-14370-aimed etcd-11651 --releases "$scratch/releases" --out "$scratch/track-record"
 }
+# The case `reset` is left out: it expects two nodes that do not replicate to pass.
 guards() {
   bash "$shared/guards/try.sh" setup-fails header client-throws client-exits see-again report-link long-run no-write \
-    postgres-failed-sync sync-all cas-in-body reset timed-wait chatter files-on-full-disk proxy-variable silent-redis
+    postgres-failed-sync sync-all cas-in-body timed-wait chatter files-on-full-disk proxy-variable silent-redis
 }
 # These cases expect a pass with a warning, a forgiven 500 or a timeout without a fault, or a finding of a rule that is stricter than Raft.
 SUPERSEDED='control-slow-request role-capitalized times-after-two-weeks node-returns-invariants profiles signup'

@@ -290,7 +290,7 @@ export class FileCalls {
     return Object.assign(inode, { owner: { ...this.credentials.effective } });
   }
 
-  /** `places` are the names that will change. */
+  /** Returns the volume for a change that adds or removes the entries `places`, if their folders permit that. */
   #changing(...places: readonly Place[]): Volume {
     for (const { folder } of places) this.credentials.checkFolder(folder, 'change');
     return this.isOver ? fail('EIO') : this.volume;

@@ -12,7 +12,7 @@ interface Owned {
   readonly owner: Owner;
 }
 
-/** Faultline's own, with which each process starts. Windows has none. */
+/** The user who runs Faultline. Each simulated process starts as this user. On Windows, which has no ids, that is root. */
 export const MACHINE_USER: Owner = { uid: process.geteuid?.() ?? 0, gid: process.getegid?.() ?? 0 };
 const MACHINE_GROUPS = process.getgroups?.() ?? [];
 const IS_WINDOWS = process.platform === 'win32';
