@@ -23,11 +23,7 @@ done
 # A seed has the same hash and history in a campaign as alone.
 node dist/bench/lockstep-campaign.js --seed "${SEED:-1}" --seeds "${CAMPAIGN_SEEDS:-2}" redis-sentinel || bad=1
 
-descendants() {
-  local child
-  for child in $(pgrep -P "$1"); do echo "$child" && descendants "$child"; done
-}
-
+source .ci/support/descendants.sh
 source .ci/support/eventually.sh
 has_recorded() { [ "$(find "$out" -name history.jsonl -exec cat {} + 2>/dev/null | wc -l)" -ge "$1" ]; }
 is_gone() {

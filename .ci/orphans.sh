@@ -5,11 +5,12 @@ set -u
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 bad=0
+source .ci/support/descendants.sh
 source .ci/support/eventually.sh
 
 # Succeeds once the operating system reports a stopped node.
 is_paused() {
-  nodes=$(pgrep -f "$out" | grep -v "^$harness$")
+  nodes=$(descendants "$harness")
   paused=$(for pid in $nodes; do awk '{ print $3 }' "/proc/$pid/stat" 2>/dev/null; done | grep -c T)
   [ "$paused" -gt 0 ]
 }
