@@ -67,8 +67,8 @@ export interface ObjectKind {
 interface ObjectCheck {
   readonly judge: ObjectJudge;
   malformedError: MalformedOpError | undefined;
-  /** Whether an operation other than `read` was invoked. */
-  mayBeWritten?: boolean;
+  /** Whether an operation other than `read` has succeeded. */
+  wasWritten?: boolean;
 }
 
 export class PerObjectChecker implements Checker {
@@ -113,7 +113,7 @@ export class PerObjectChecker implements Checker {
       gaps.push(...caveats);
       return { key, ...result };
     });
-    // A workload may move on to a new key just before its end, which says nothing about the other keys.
+    // A workload may use a key only at its very end, or only while the system is down. That says nothing about the other keys.
     const telling = judged.filter(({ key, verdict }) => verdict !== 'unknown' || !this.#isUnused(key));
     const objects = telling.length > 0 ? telling : judged;
     objects.sort((a, b) => VERDICTS_WORST_FIRST.indexOf(a.verdict) - VERDICTS_WORST_FIRST.indexOf(b.verdict));
@@ -125,8 +125,8 @@ export class PerObjectChecker implements Checker {
   }
 
   #isUnused(key: string): boolean {
-    const { mayBeWritten, malformedError } = this.#objects.get(key)!;
-    return this.#functions.has('add') && mayBeWritten !== true && malformedError === undefined;
+    const { wasWritten, malformedError } = this.#objects.get(key)!;
+    return this.#functions.has('add') && wasWritten !== true && malformedError === undefined;
   }
 
   #addOp(op: Op): void {
@@ -142,7 +142,8 @@ export class PerObjectChecker implements Checker {
     }
     const object = this.#getOrCreateObjectCheck(invocation.key ?? '');
     if (object.malformedError) return;
-    object.mayBeWritten ||= invocation.f !== 'read';
+    object.wasWritten ||=
+      paired.kind !== 'invoked' && paired.completion.type === 'ok' && invocation.f !== 'read';
     try {
       if (paired.kind === 'invoked') object.judge.onInvocation(invocation);
       else object.judge.onCompletion(invocation, paired.completion);

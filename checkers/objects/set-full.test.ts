@@ -336,6 +336,11 @@ function verdictOf(history: readonly Op[], linearizable: boolean): string {
 
 test.each([
   ['was only read', 'valid', '30 0 invoke read\n31 0 ok read []'],
+  [
+    'was written only during an outage',
+    'valid',
+    '30 0 invoke add 2\n31 0 info add\n32 1 invoke read\n33 1 ok read []',
+  ],
   ['has an element that nobody added', 'invalid', '30 0 invoke read\n31 0 ok read [7]'],
   ['was written and never read', 'unknown', '30 0 invoke add 2\n31 0 ok add'],
 ])('if a second key %s, the history is %s', (_, expected, lines) => {
