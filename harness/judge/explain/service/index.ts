@@ -40,7 +40,13 @@ export function serviceFacts(
     mayBeDuplicate: rule !== undefined || check.anomalies?.[0]?.kind.startsWith('duplicate') === true,
     peer: rule?.node,
   };
-  const shown = (exit ? all.toSorted((a, b) => b.time - a.time) : mostSuspectFirst(all, suspects, clues))
+  const [first, ...others] = exit
+    ? all.toSorted((a, b) => b.time - a.time)
+    : mostSuspectFirst(all, suspects, clues);
+  if (first === undefined) return exception;
+
+  // An interruption in an earlier round, with its faults, would take the room of the one that matters.
+  const shown = [first, ...others.filter((one) => isEarly(first, suspects) || !isEarly(one, suspects))]
     .slice(0, MAX_SHOWN)
     .sort((a, b) => a.time - b.time);
   const doubt = mayBeUnrelated(shown, all.length, suspects) && { among: all.length };
@@ -56,9 +62,11 @@ export function mayBeUnrelated(
   total: number,
   suspects: readonly ProofPeriod[],
 ): boolean {
-  const isEarly = shown.every(({ time }) => suspects.every(({ from }) => time < from));
-  return total > shown.length || (suspects.length > 0 && isEarly);
+  return total > shown.length || (suspects.length > 0 && shown.every((one) => isEarly(one, suspects)));
 }
+
+const isEarly = ({ time }: Pick<Interruption, 'time'>, suspects: readonly ProofPeriod[]): boolean =>
+  suspects.every(({ from }) => time < from);
 
 interface Clues {
   /** Whether the finding may be work that was done twice. */

@@ -36,6 +36,8 @@ const MIN_WAIT_NS = 10e6;
 const MAX_NAMES = 3;
 
 const hits = ({ targets }: Fault, node: string): boolean => isList(targets) && targets.includes(node);
+const separates = ({ links }: Fault, node: string, peer: string): boolean =>
+  links?.some((ends) => ends.includes(node) && ends.includes(peer)) ?? true;
 const startOf = ({ started, from }: Fault): number => started?.time ?? from;
 
 export function findInterruptions(
@@ -85,7 +87,9 @@ export function findInterruptions(
       continue;
     }
     const halt = halts.find((fault) => overlaps(fault) && [node, peer].some((end) => hits(fault, end)));
-    const cut = faults.find((fault) => fault.name === 'partition' && overlaps(fault));
+    const cut = faults.find(
+      (fault) => fault.name === 'partition' && overlaps(fault) && separates(fault, node, peer),
+    );
     const causes = [cut, halt].filter((fault) => fault !== undefined);
     if (causes.length === 0) continue;
     if (outcome === 'lost') add(request, sent, 'lost', causes);

@@ -4,7 +4,7 @@ import type { NodeEnd } from '../../../../checkers/run/crashes/nodes.ts';
 import type { Fault } from '../../../../checkers/run/faults.ts';
 import type { LoggedRequest } from '../../../../nemesis/moments/requests.ts';
 import { exceptionOf, parseExceptionStack } from './exception-stack.ts';
-import { mayBeUnrelated, mostSuspectFirst } from './index.ts';
+import { mayBeUnrelated, mostSuspectFirst, serviceFacts } from './index.ts';
 import { sentencesOf } from '../../story/wording.ts';
 import { findInterruptions, type Interruption } from './interruptions.ts';
 
@@ -37,6 +37,28 @@ describe('interrupted requests', () => {
       outcome: 'stopped',
       evidence: null,
     }) as Partial<Fault> as Fault;
+
+  test('a lost reply is blamed on the partition that cut its connection', () => {
+    const cuts = ['other', 'app'].map((node): Fault => ({
+      ...fault('partition', node),
+      links: [['db', node]],
+    }));
+    const [found] = findInterruptions([request(2, 'COMMIT', 2, { outcome: 'reply-lost' })], cuts);
+    expect(found!.faults).toEqual([cuts[1]]);
+  });
+
+  test.each([
+    [0, [1e9, 2e9]],
+    [1.5e9, [2e9]],
+    [3e9, [1e9, 2e9]],
+  ])('for an operation that began at %d ns, the story has the interruptions at %j', (from, times) => {
+    const lost = [1, 2].map((seconds) => request(seconds, 'INSERT a', seconds, { outcome: 'reply-lost' }));
+    const interruptions = findInterruptions(lost, [{ ...fault('partition', 'app'), from: 0 }]);
+    const check = { checker: 'set-full', verdict: 'invalid', summary: '', details: null } as never;
+    const facts = serviceFacts('', check, { from: 0, endTime: 5e9 }, interruptions, [{ from, endTime: 4e9 }]);
+    expect(facts).toMatchObject(times.map((time) => ({ time })));
+  });
+
   const describeCommit = (
     outcome: LoggedRequest['outcome'],
     faults: readonly Fault[],
