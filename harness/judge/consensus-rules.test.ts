@@ -192,6 +192,7 @@ test('a campaign names the rules that lack a field, unless the plan turns them o
   const warningsFor = (system: object): readonly string[] =>
     caveatsOfWhole({
       tally: { seeds: 1, crashed: 0, hung: 0 },
+      failures: [],
       unknowns: [],
       uncheckedInvariants: uncheckedInvariantsOf(planOf(system)),
     } as never).map(describeCountedCaveat);

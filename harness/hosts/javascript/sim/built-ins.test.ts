@@ -8,7 +8,9 @@ import { optionalBuiltIn } from './globals/replace.ts';
 import { currentNode } from './guard.ts';
 import { simulate } from './testing/simulate.ts';
 
-const GLOBAL_OWNERS = OWNERS.filter((owner) => !owner.startsWith('node:'));
+/** Node.js can be built without Temporal, as conda-forge's is. */
+const PRESENT_OWNERS = OWNERS.filter((owner) => 'Temporal' in globalThis || !owner.startsWith('Temporal'));
+const GLOBAL_OWNERS = PRESENT_OWNERS.filter((owner) => !owner.startsWith('node:'));
 
 /** A test runner adds globals and properties of `process`, so this runs in a new process. Instances have their members in prototypes. */
 const WALK = String.raw`
@@ -41,15 +43,17 @@ test('every export of every built-in module, and every global, is on a list', ()
 /** Loading `node:domain`, which `node:repl` does too, would change the emitters of the other tests. */
 function guardedFunctions(...treatments: Treatment[]): (readonly [name: string, value: () => unknown])[] {
   replaceGlobals();
-  return OWNERS.filter((owner) => !/^node:(domain|repl|sys|_|punycode|test)/.test(owner)).flatMap((owner) => {
-    if (owner.startsWith('node:')) guardModule(owner.slice('node:'.length));
-    const exports = owner.startsWith('node:')
-      ? optionalBuiltIn(owner)
-      : owner.split('.').reduce<object>((outer, name) => Reflect.get(outer, name) as object, globalThis);
-    return [...treatmentsOf(owner)!]
-      .filter(([name, treatment]) => treatments.includes(treatment) && name in exports)
-      .map(([name]) => [`${name} of ${owner}`, Reflect.get(exports, name) as () => unknown] as const);
-  });
+  return PRESENT_OWNERS.filter((owner) => !/^node:(domain|repl|sys|_|punycode|test)/.test(owner)).flatMap(
+    (owner) => {
+      if (owner.startsWith('node:')) guardModule(owner.slice('node:'.length));
+      const exports = owner.startsWith('node:')
+        ? optionalBuiltIn(owner)
+        : owner.split('.').reduce<object>((outer, name) => Reflect.get(outer, name) as object, globalThis);
+      return [...treatmentsOf(owner)!]
+        .filter(([name, treatment]) => treatments.includes(treatment) && name in exports)
+        .map(([name]) => [`${name} of ${owner}`, Reflect.get(exports, name) as () => unknown] as const);
+    },
+  );
 }
 
 test('no function that the lists call replaced or refused is still the real one', () => {
