@@ -10,7 +10,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
-import { createRunFolder, findRunFolder } from './run-folder.ts';
+import { createRunFolder, findRunFolder, resultsFolderOfRun } from './run-folder.ts';
 
 let resultsFolder: string;
 beforeEach(() => {
@@ -82,4 +82,11 @@ test('a copy of a run named `latest` is kept under another name, and the link is
   for (const [, atExit] of once.mock.calls) atExit();
   expect(readlinkSync(copy)).toBe('raft-kv/2026-01-02T030405Z-2');
   expect(readdirSync(`${copy}-copy-1`)).toEqual(['command.json']);
+});
+
+test.each([
+  ['/project/out/kv/2030-01-01T000000Z-1', '/project/out'],
+  ['/home/project/downloaded', 'results'],
+])('further runs beside %s go to %s', (run, expected) => {
+  expect(resultsFolderOfRun(run, 'kv')).toBe(expected);
 });

@@ -75,6 +75,13 @@ export class RunFolder {
   }
 }
 
+export const DEFAULT_RESULTS_FOLDER = 'results';
+
+/** Returns the folder for further runs beside `run`. A run that was moved out of `RESULTS/PLAN/` has the default. */
+export function resultsFolderOfRun(run: string, plan: string): string {
+  return basename(dirname(run)) === plan ? dirname(dirname(run)) : DEFAULT_RESULTS_FOLDER;
+}
+
 /**
  * Creates a folder for a run that starts at `start`, and by default points `<out>/latest` at it. Never reuses an
  * existing folder, even for the same plan, seed and second.

@@ -1,5 +1,4 @@
 /** Lets `why` examine a run of a cluster that fails in the same way for less: the failing round alone, and from a copy of the cluster. */
-import { dirname } from 'node:path';
 import { formatPath } from '../../../platform/text/paths.ts';
 import { statusLine } from '../../../platform/text/status-line.ts';
 import { failingRoundPlans, isCopyWorthwhile } from '../../diagnose/recording/cheaper-plans.ts';
@@ -7,6 +6,7 @@ import type { AnyRecording } from '../../diagnose/recording/open.ts';
 import { signatureOf, type Finding } from '../../judge/findings/finding.ts';
 import type { Plan } from '../../plan/index.ts';
 import { readTrialRun } from '../../run/plan/trial/recorded.ts';
+import { resultsFolderOfRun } from '../../store/run-folder.ts';
 import { stderr } from '../output.ts';
 import type { SeedOfTestAlone } from './failed-test-alone.ts';
 
@@ -26,7 +26,7 @@ export async function findCheaperRun(
   const { plan, catalogue, folder, verdict } = recording;
   const start = performance.now();
   const status = statusLine(stderr);
-  const out = dirname(dirname(folder));
+  const out = resultsFolderOfRun(folder, plan.name);
   const record = (candidate: Plan): ReturnType<typeof recording.record> => {
     status.show(() => 'looking for a cheaper run that fails in the same way');
     return recording.record(candidate, { signal, out, purpose: 'nearby' }).finally(status.clear);

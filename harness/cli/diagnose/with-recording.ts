@@ -9,13 +9,12 @@ import { formatProblems, InvalidPlanError } from '../../plan/index.ts';
 import { HoldSettingsError } from '../../run/command/hold-settings.ts';
 import { BuildError } from '../../run/runners/build/build-tests.ts';
 import { GoTestError } from '../../run/go/toolchain.ts';
+import { DEFAULT_RESULTS_FOLDER } from '../../store/run-folder.ts';
 import { localRecordingLines, otherProjectLines } from '../../views/terminal/change-lines.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { listenForInterruption } from '../interruption.ts';
 import { printError, stderr } from '../output.ts';
 import { confirmConnection } from './consent.ts';
-
-const DEFAULT_RESULTS_FOLDER = 'results';
 
 export interface RecordingOptions extends OpenOptions {
   readonly yes?: boolean;
