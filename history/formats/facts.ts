@@ -142,7 +142,7 @@ export class FileFacts {
   }
 }
 
-/** `init: true` is a setting, and `initial_state: empty` describes the state. */
+/** Returns whether a header's field gives the object's initial value. Fields such as `init: true` and `initial_state: empty` do not. */
 function isInitialValue({ normalizedName: name, value }: RecordField): boolean {
   if (name === 'init') return typeof value === 'number' || typeof value === 'object';
   return (

@@ -19,7 +19,10 @@ export class KeyWaits {
   readonly byKey = new Map<string, Waits>();
   /** Only open and failed writes have a place, so that memory does not grow with the successes. */
   readonly #places = new Map<Write, { readonly window: readonly Entry[]; readonly at: number }>();
-  /** Each `NEIGHBORS` consecutive writes share a window, which also has as many before them and after them. */
+  /**
+   * Writes are grouped into blocks of `NEIGHBORS`. A window lists one block with the blocks before and after it, so that a failed write
+   * can find its neighbors. A window that no open or failed write refers to is freed.
+   */
   #window: Entry[] = [];
   #previousWindow: Entry[] = [];
   readonly #notableWait: number;

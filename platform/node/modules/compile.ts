@@ -114,7 +114,8 @@ export function compileModule(
   // As in Node.js, a stack has the path of a CommonJS script, which packages such as `bindings` compare with `__filename`.
   const hasPath = commonJs !== undefined && (isLibrary || !UNESCAPED_BY_INSPECTOR.test(file));
   const compile = <Result>(keyword: string, body: string): ((scope: ModuleScope) => Result) => {
-    // The inner function lets the module declare a name such as `require` itself. A call inside the text would be a frame of the file.
+    // The inner function lets the module declare a name such as `require` itself.
+    // It is called from outside this text, because stack traces would otherwise show that call as a line of the user's file.
     const text = `((${PARAMETERS}) => (${keyword} function () { ${body}\n}))`;
     if (hookedCode === undefined) scriptTexts.set(file, text);
     const bind = runInThisContext(isLibrary ? text : text + sourceMapComment(url, source), {

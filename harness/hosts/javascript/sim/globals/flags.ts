@@ -10,13 +10,13 @@ import { replace } from './replace.ts';
 
 type Warning = Error & { readonly code?: string };
 
-/** V8's default on a large machine. The real one depends on the machine's memory. */
+/** The default of `--max-semi-space-size` on a large machine. It is fixed here, so that a run does not depend on the machine's memory. */
 const SEMI_SPACE_MIB = 32;
 
 const flagsByNode = new WeakMap<RunningNode, readonly string[]>();
 
 const has = (node: RunningNode, flag: string): boolean => flagsByNode.get(node)?.includes(flag) === true;
-/** The last of a flag's values counts. Its name may have underscores. */
+/** Returns the value of a flag `NAME=VALUE`. As in V8, the last occurrence counts, and `_` in the name equals `-`. */
 const valueOf = (node: RunningNode, name: string): string | undefined =>
   flagsByNode
     .get(node)

@@ -83,7 +83,7 @@ export function usePatches(next: Patches | undefined): Patches | undefined {
   return previous;
 }
 
-/** Puts the patches of a node in use. It has none before the first call. */
+/** Makes the node's own changes to built-in objects the ones in effect. The first call creates its empty set of them. */
 export function usePatchesOf(node: {
   patches?: Patches | undefined;
   readonly escapes: { add(escape: `patch ${string}`): unknown };

@@ -23,7 +23,10 @@ export interface NodeCommand {
 export type ParsedCommand = NodeCommand | { readonly problem: string; readonly advice?: string };
 
 const NODE = /(^|[\\/])node(js)?(\.exe)?$/i;
-/** These have their effect in `globals/flags.ts`, turn on what the simulator always has, or only add diagnostics to the output. */
+/**
+ * The flags of Node.js that a program may have without further handling here. Each is applied by `globals/flags.ts`, turns on a
+ * feature that the simulator always has, or only adds diagnostics to the output.
+ */
 const PLAIN_FLAG =
   /^--(enable-source-maps|stack[-_]trace[-_]limit=\d+|no-(warnings|deprecation)|trace-(warnings|deprecation|uncaught)|disable-warning=.+|max[-_](old|semi)[-_]space[-_]size(-percentage)?=\d+|heapsnapshot-near-heap-limit=\d+|report-on-fatalerror|experimental-(sqlite|(strip|transform)-types)|unhandled-rejections=(throw|strict)|use-(bundled|openssl|system)-ca|dns-result-order=(ipv[46]first|verbatim))$/;
 const FLAG_WITH_VALUE = /^(--env-file|--env-file-if-exists|--import|--require|-r|--loader)(?:=(.+))?$/;
