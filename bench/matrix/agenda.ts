@@ -25,6 +25,8 @@ export interface BugTarget {
   readonly swarmPlan: string | undefined;
   /** The host of the bug's own plan. */
   readonly host: HostName | undefined;
+  /** The signatures that the bug's own plan expects, if the bug causes no wrong result. */
+  readonly expectedFindings?: readonly string[] | undefined;
 }
 
 /** An exploration plan for a correct system, with no bug enabled. */
@@ -53,7 +55,8 @@ export function listMatrixTargets(plans: string, catalogue: Catalogue): MatrixTa
       const ownPlan = bugPlan(system, bug, plans);
       const plan = ownPlan === undefined ? undefined : readPlanFile(ownPlan, catalogue);
       const swarm = plan?.explore ? ownPlan : findSwarmPlanForBug(system, bug, explored, plans);
-      return { system, bug, ownPlan, swarmPlan: swarm, host: plan?.host };
+      const { host, expectedFindings } = plan ?? {};
+      return { system, bug, ownPlan, swarmPlan: swarm, host, expectedFindings };
     }),
   );
   const correct = explored.filter(({ plan }) => plan.expect === 'valid' && plan.system.bugs.length === 0);

@@ -9,9 +9,10 @@ import { join } from 'node:path';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { CampaignFolder } from '../../harness/campaign/folder/campaign-folder.ts';
 import { createSeedThreadPool } from '../../harness/campaign/workers/threads.ts';
+import { shippedPlans } from '../../harness/plan/catalogue/bug-plans.ts';
 import { loadCatalogue, loadPlan } from '../../harness/plan/index.ts';
 import { simulate } from '../../harness/run/plan/run-in-memory.ts';
-import type { BugTarget } from './agenda.ts';
+import { listMatrixTargets, type BugTarget } from './agenda.ts';
 import { exploreCorrectSystem } from './correct.ts';
 import { searchForBug, type SearchOptions } from './search.ts';
 
@@ -72,6 +73,16 @@ test.each(['plan', 'swarm'] as const)(
     expect((await simulate(loaded.plan)).verdict).toBe('invalid');
   },
 );
+
+test('the search for a bug that causes only an outage ends at the first one', async () => {
+  const { targets } = listMatrixTargets(shippedPlans()!, componentCatalogue);
+  const target = targets.find(({ bug }) => bug === 'leader-never-steps-down')!;
+  const { options } = setUpSearch({ seeds: 100, duration: Infinity });
+
+  const row = await searchForBug(target, 'swarm', 'sim', options);
+  expect(row).toMatchObject({ found: true, checkers: ['availability'] });
+  expect(row.seeds).toBeLessThan(100);
+});
 
 test('`faultline matrix` reports a bug that does not appear within the seed limit as not found', async () => {
   const { target, options } = setUpSearch({ seeds: 3 });

@@ -86,12 +86,14 @@ const NOT_FOUND: SearchOutcome = {
 /** Loads a plan with the bug, host and seed overridden, set to expect a violation and stop at the first one. */
 function loadPlanWithBug(
   file: string,
-  { system, bug }: BugTarget,
+  { system, bug, expectedFindings }: BugTarget,
   host: Row['host'],
   seed: number,
   catalogue: Catalogue,
 ): Plan {
-  const set = [`system.bugs=[${bug}]`, 'expect=invalid', 'onViolation=stop'];
+  // Only a wrong result meets a bare `invalid`, so the search would go on past an outage.
+  const expect = JSON.stringify(expectedFindings ?? 'invalid');
+  const set = [`system.bugs=[${bug}]`, `expect=${expect}`, 'onViolation=stop'];
   const loaded = loadPlan(file, { host, seed, set }, catalogue);
   if ('problems' in loaded) throw new BadPlan(formatProblems(loaded.problems));
   if (loaded.plan.system.name !== system)
