@@ -119,7 +119,9 @@ SUPERSEDED='control-slow-request role-capitalized times-after-two-weeks node-ret
 cases() {
   local topic status=0
   local -x SKIP=$SUPERSEDED
-  for topic in craft wild protocols sync; do bash "$shared/$topic/try.sh" || status=1; done
+  for topic in craft wild protocols; do bash "$shared/$topic/try.sh" || status=1; done
+  # One system polls every 20 ms while each seed waits for late work. On a slow machine, that exceeds the default limit of 60 CPU seconds.
+  CPU=300 WALL=1200 bash "$shared/sync/try.sh" || status=1
   bash "$shared/cases.sh" "$shared/kept/cases" || status=1
   return "$status"
 }
