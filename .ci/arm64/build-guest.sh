@@ -1,17 +1,19 @@
 #!/usr/bin/env bash
-# Builds an arm64 machine for boot.sh from the packages of Debian 13 and the arm64 binary of Koffi.
+# Builds an arm64 machine for boot.sh from the packages of Debian 13, conda-forge's Node.js and the arm64 binary of Koffi.
 #
-#   [PAGES=4k|16k] build-guest.sh FOLDER [DEBIAN PACKAGE...]
+#   [PAGES=4k|16k] [ARM64_NODE=PREFIX] build-guest.sh FOLDER [DEBIAN PACKAGE...]
 #
+# PREFIX is an installation of Node.js for arm64 to use instead, such as an unpacked official archive.
 # apt keeps all its state in FOLDER, and the packages are only unpacked, so this machine's settings stay as they are.
 set -euo pipefail
 checkout=$(realpath "$(dirname "$0")/../..")
+node=$(realpath -m "${ARM64_NODE:-$1/node}")
 mkdir -p "$1"
 cd "$1"
 shift
 
-# binutils has addr2line, which names the source lines of C, C++ and Rust.
-PACKAGES=(nodejs busybox-static dash coreutils util-linux mount binutils "$@")
+# Node.js needs the two libraries. binutils has addr2line, which names the source lines of C, C++ and Rust.
+PACKAGES=(libstdc++6 libatomic1 busybox-static dash coreutils util-linux mount binutils "$@")
 declare -A KERNELS=([4k]=linux-image-arm64 [16k]=linux-image-arm64-16k)
 # In the order of loading. A kernel may have some of them built in.
 MODULES=(virtio_mmio virtio_blk crc16 crc32c_generic mbcache jbd2 ext4 netfs 9pnet 9pnet_virtio 9p)
@@ -38,11 +40,13 @@ build_root() {
   local archive version
   apt-get -qq install --download-only "${PACKAGES[@]}"
   rm -rf root root.img
-  mkdir -p root/{usr/{bin,sbin,lib},dev,proc,sys,run,root,host,node_modules/$KOFFI}
+  mkdir -p root/{usr/{bin,sbin,lib},dev,proc,sys,run,root,host,opt,node_modules/$KOFFI}
   ln -s usr/bin usr/sbin usr/lib root
   for archive in apt/archives/*.deb; do
     dpkg-deb --fsys-tarfile "$archive" | tar -xC root --keep-directory-symlink --exclude=./usr/share/{doc,locale,man}
   done
+  cp -a "$node" root/opt/node
+  ln -s /opt/node/bin/node root/usr/bin
   install -dm 1777 root/tmp root/var/tmp
   printf '%s\n' root:x:0:0::/root:/bin/sh nobody:x:65534:65534::/nonexistent:/bin/sh >root/etc/passwd
   printf '%s\n' root:x:0: nogroup:x:65534: >root/etc/group
@@ -87,6 +91,9 @@ END
   rm -r kernel initrd
 }
 
+[ -n "${ARM64_NODE:-}" ] || [ -f "$node/bin/node" ] ||
+  micromamba create -q -y -p "$node" --override-channels -c conda-forge --platform linux-aarch64 'nodejs>=26.10' ||
+  { echo 'cannot install Node.js 26 for arm64; name an installation in ARM64_NODE' && exit 77; }
 configure_apt
 build_root
 for pages in ${PAGES:-${!KERNELS[*]}}; do build_kernel "$pages"; done
