@@ -159,7 +159,10 @@ export class FileStatus {
   normalize(stat: Buffer): number | GivenTime | undefined {
     const inode = inodeOf(stat);
     const type = stat.readUInt32LE(STAT.mode) & constants.S_IFMT;
-    const number = this.inodeNumbers.numberOf(inode, () => this.#isRecent(stat, STAT.changed));
+    // Since Linux 6.13, `statx` leaves the time at zero unless it was asked for.
+    const mayBeRecent = (): boolean =>
+      readLong(stat, STAT.changed) === 0 || this.#isRecent(stat, STAT.changed);
+    const number = this.inodeNumbers.numberOf(inode, mayBeRecent);
     if (number !== undefined) writeLong(stat, STAT.inode, number);
     const identity = this.#identities.get(inode);
     if (identity !== undefined) applyIdentity(stat, identity, type);

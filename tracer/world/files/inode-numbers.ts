@@ -23,11 +23,11 @@ export class InodeNumbers {
     if (this.#folders.length > 0) this.#files.set(inode, 'unnumbered');
   }
 
-  /** Returns undefined for a file that keeps its real number. `isRecent` tells whether it has changed during the run. */
-  numberOf(inode: string, isRecent: () => boolean): number | undefined {
+  /** Returns undefined for a file that keeps its real number. `mayBeRecent` is false if it has not changed during the run. */
+  numberOf(inode: string, mayBeRecent: () => boolean): number | undefined {
     if (this.#folders.length === 0) return undefined;
     // `onCreate` is not called for files that the harness writes, such as restored data, so scan the data folders for them.
-    if (!this.#files.has(inode) && inode.startsWith(`${this.#device}:`) && isRecent()) {
+    if (!this.#files.has(inode) && inode.startsWith(`${this.#device}:`) && mayBeRecent()) {
       for (const folder of this.#folders) this.#search(Buffer.from(folder));
       if (!this.#files.has(inode)) this.#files.set(inode, 'outside');
     }
