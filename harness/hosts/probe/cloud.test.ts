@@ -109,10 +109,8 @@ describe.for(['sim', 'lockstep', 'netns'] as const)('on host %s', (host) => {
     expect(seen('dial-7001').at(-1)).toBe('ok');
   });
 
-  test(
-    'a run with these faults replays exactly',
-    { ...options, skip: options.skip || host === 'netns' },
-    async () => {
+  if (host !== 'netns')
+    test('a run with these faults replays exactly', options, async () => {
       const { folder } = await run(host, [
         { fault: 'dns', nodes: ['n2'], at: '1s', for: '1s' },
         { fault: 'partition', links: BOTH_WAYS, mode: 'forget', port: 7000 },
@@ -120,8 +118,7 @@ describe.for(['sim', 'lockstep', 'netns'] as const)('on host %s', (host) => {
       ]);
       const { exitCode, stdout } = await faultlineIn(folder, 'replay');
       expect([exitCode, stdout]).toEqual([0, expect.stringMatching(/identical|same history|exactly/)]);
-    },
-  );
+    });
 });
 
 test(
