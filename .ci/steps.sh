@@ -97,7 +97,7 @@ sqlite_adapter() {
     BETTER_SQLITE3=$scratch/better-sqlite3/node_modules/better-sqlite3 \
       npm run --silent test:deep -- sim/adapters/adapters.test.ts -t better-sqlite3
 }
-under_wine() { install_packages wine64 >/dev/null && bash .ci/wine.sh; }
+under_wine() { install_packages wine64 >/dev/null && .ci/support/with-wine-10.sh bash .ci/wine.sh; }
 old_release() {
   micromamba create -q -y -p "$scratch/postgres" --override-channels -c conda-forge postgresql=9.5.4 &&
     faultline run postgres --bin "$scratch/postgres" --time 10s --out "$scratch/old-release"

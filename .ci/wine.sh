@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the package with Node.js for Windows under Wine. It needs Debian 13's wine64, and micromamba.
+# Runs the package with Node.js for Windows under Wine. It needs Debian's wine64 in release 10, and micromamba.
 #
 #   .ci/wine.sh            the checks of CI
 #   .ci/wine.sh ARGUMENT…  one command of Faultline, such as: run raft-kv
@@ -28,7 +28,7 @@ under_wine() { env -u NODE_EXTRA_CA_CERTS NODE_OPTIONS=--title=node timeout -k 5
 windows() { under_wine node.exe "$main" "$@"; }
 linux() { node "$main" "$@"; }
 : >input && under_wine node.exe -e 0 >output 2>&1 <input ||
-  { echo "Node.js does not start under $("$wine" --version); Wine 10 is known to work" && exit 77; }
+  { echo "Node.js does not start under $("$wine" --version); see .ci/support/with-wine-10.sh" && exit 77; }
 
 if [ $# -gt 0 ]; then
   windows "$@" >output 2>&1 <input
