@@ -2,9 +2,9 @@
  * Backend for programs on machines without namespaces. Each node listens on its own loopback address and is reached
  * through a proxy address, so a program must advertise the proxy address instead of its listening address.
  */
-import { mkdtempSync, symlinkSync } from 'node:fs';
+import { chmodSync, mkdtempSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import type { CutMode, Link, LinkCounters, Shape } from '../../../../nemesis/host.ts';
 import type { NodeId } from '../../../../systems/contract.ts';
 import type { Address } from '../../../../systems/program.ts';
@@ -75,11 +75,14 @@ export class Proxies implements Backend {
     if (folder.length <= MAX_PATH_LENGTH) return folder;
     if (this.#folder === undefined) {
       this.#folder = mkdtempSync(join(tmpdir(), 'faultline-'));
+      // A node may run as another user.
+      chmodSync(this.#folder, 0o711);
       this.#supervisor?.removeFolderOnExit(this.#folder);
     }
-    const path = join(this.#folder, node);
-    symlinkSync(folder, path);
-    return path;
+    // The link leads to the parent, because `chown -R` and `cp -a` do not follow a link that they are given.
+    const parent = join(this.#folder, node);
+    symlinkSync(dirname(folder), parent);
+    return join(parent, basename(folder));
   }
 
   async disk(): Promise<Disk> {
