@@ -138,10 +138,8 @@ function notOneOfError(path: Path, value: unknown, words: readonly string[]): Di
   if (typeof value !== 'string') return wrongValue(path, value, formatAlternatives(words));
   const field = String(path.findLast((step) => typeof step === 'string'));
   const hint = hintForOtherWord(field, value);
-  return {
-    ...unknownNameDiagnostic(path, VALUE_NOUNS_BY_FIELD[field] ?? field, value, words),
-    ...(hint && { hint }),
-  };
+  const diagnostic = unknownNameDiagnostic(path, VALUE_NOUNS_BY_FIELD[field] ?? field, value, words);
+  return hint === undefined ? diagnostic : { path, at: 'value', message: diagnostic.message, hint };
 }
 
 function invalidValueHint(path: Path, value: unknown): string | undefined {
