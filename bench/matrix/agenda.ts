@@ -25,7 +25,7 @@ export interface BugTarget {
   readonly swarmPlan: string | undefined;
   /** The host of the bug's own plan. */
   readonly host: HostName | undefined;
-  /** The signatures that the bug's own plan expects, if the bug causes no wrong result. */
+  /** The signatures that the bug's own plan lists in `expect`, such as `availability: outage`. Undefined for `expect: invalid`. */
   readonly expectedFindings?: readonly string[] | undefined;
 }
 

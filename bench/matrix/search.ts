@@ -91,7 +91,7 @@ function loadPlanWithBug(
   seed: number,
   catalogue: Catalogue,
 ): Plan {
-  // Only a wrong result meets a bare `invalid`, so the search would go on past an outage.
+  // With `expect: invalid`, a search stops only at a wrong result. To stop at an outage, it must expect that signature.
   const expect = JSON.stringify(expectedFindings ?? 'invalid');
   const set = [`system.bugs=[${bug}]`, `expect=${expect}`, 'onViolation=stop'];
   const loaded = loadPlan(file, { host, seed, set }, catalogue);

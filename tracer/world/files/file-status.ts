@@ -159,7 +159,7 @@ export class FileStatus {
   normalize(stat: Buffer): number | GivenTime | undefined {
     const inode = inodeOf(stat);
     const type = stat.readUInt32LE(STAT.mode) & constants.S_IFMT;
-    // Since Linux 6.13, `statx` leaves the time at zero unless it was asked for.
+    // Since Linux 6.13, `statx` returns a change time of zero unless the caller asks for it. The file's age is then unknown.
     const mayBeRecent = (): boolean =>
       readLong(stat, STAT.changed) === 0 || this.#isRecent(stat, STAT.changed);
     const number = this.inodeNumbers.numberOf(inode, mayBeRecent);

@@ -23,7 +23,7 @@ export class InodeNumbers {
     if (this.#folders.length > 0) this.#files.set(inode, 'unnumbered');
   }
 
-  /** Returns undefined for a file that keeps its real number. `mayBeRecent` is false if it has not changed during the run. */
+  /** Returns undefined for a file that keeps its real number. `mayBeRecent` tells whether the file may have changed during the run. */
   numberOf(inode: string, mayBeRecent: () => boolean): number | undefined {
     if (this.#folders.length === 0) return undefined;
     // `onCreate` is not called for files that the harness writes, such as restored data, so scan the data folders for them.

@@ -75,11 +75,11 @@ export class Proxies implements Backend {
     if (folder.length <= MAX_PATH_LENGTH) return folder;
     if (this.#folder === undefined) {
       this.#folder = mkdtempSync(join(tmpdir(), 'faultline-'));
-      // A node may run as another user.
+      // The new folder is private, but a node that runs as another user must pass through it to reach its data.
       chmodSync(this.#folder, 0o711);
       this.#supervisor?.removeFolderOnExit(this.#folder);
     }
-    // The link leads to the parent, because `chown -R` and `cp -a` do not follow a link that they are given.
+    // Link to the data folder's parent. If the returned path were itself a link, `chown -R` would change only that link.
     const parent = join(this.#folder, node);
     symlinkSync(dirname(folder), parent);
     return join(parent, basename(folder));
